@@ -65,7 +65,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void shouldNameDamageAndWhatCanBeDone() throws Exception {
+  void shouldReportDamageAndItsRemedy() throws Exception {
     store();
     Path segment = segment();
     flip(segment, 600);
@@ -79,7 +79,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void shouldSayTheSameToScripts() throws Exception {
+  void shouldPrintFindingsAsJson() throws Exception {
     store();
     assertEquals(ExitCode.DONE, run("doctor", "--json", data.toString()));
     Map<String, Object> healthy = JSON.std.mapFrom(out.toString(StandardCharsets.UTF_8));
@@ -109,7 +109,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void shouldSayOnceThatADirectoryIsSomebodyElses() throws IOException {
+  void shouldReportUnrelatedFilesAsOneFinding() throws IOException {
     Files.createDirectory(data);
     for (int i = 0; i < 30; i++) {
       Files.writeString(data.resolve("mine-" + i), "text");
@@ -136,7 +136,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void shouldRefuseWhatIsNoDirectory() {
+  void shouldRejectAPathThatIsNotADirectory() {
     assertEquals(ExitCode.USAGE, run("doctor", folder.resolve("nowhere").toString()));
     assertTrue(err.toString(StandardCharsets.UTF_8).contains("is not a directory"));
   }

@@ -84,18 +84,18 @@ class ElectCommandTest {
   }
 
   @Test
-  void shouldRunForAnElectionThatIsCalledLikeACommand() {
+  void shouldAcceptAnElectionNamedLikeASubcommand() {
     assertEquals(7, elect("--", "ls", "sh", "-c", "exit 7"), err::toString);
   }
 
   @Test
-  void shouldSayThatACommandCannotBeRun() {
+  void shouldReportACommandThatCannotBeRun() {
     assertEquals(ExitCode.USAGE, elect("work", "--", directory + "/nothing"));
     assertTrue(err.toString(StandardCharsets.UTF_8).contains("cannot run"), err::toString);
   }
 
   @Test
-  void shouldShowWhoLeadsAndWhoWaits() throws Exception {
+  void shouldShowTheLeaderAndListElections() throws Exception {
     Leadership term = elections.election("work").campaign(Bytes.utf8("host-1:8080"));
     var waiting = elections.election("work").campaignAsync(Bytes.EMPTY);
 
@@ -108,7 +108,7 @@ class ElectCommandTest {
   }
 
   @Test
-  void shouldHaveALeaderResignThatDoesNotWantTo() throws Exception {
+  void shouldForceALeaderToResign() throws Exception {
     var lost = new CountDownLatch(1);
     elections.election("work").campaign(Bytes.EMPTY).onLost(reason -> lost.countDown());
 

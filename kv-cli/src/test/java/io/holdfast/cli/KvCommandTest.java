@@ -46,7 +46,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldPrintAValueAloneWhenAskedForItRaw() {
+  void shouldPrintOnlyTheValueInRawMode() {
     done("add", "b");
     done("put", "b", "k", "v");
     done("put", "b", "empty", "");
@@ -57,7 +57,7 @@ class KvCommandTest {
 
   /** As NATS does, so that whoever watches hears of it. */
   @Test
-  void shouldWriteAMarkerForAKeyThatWasNeverThere() {
+  void shouldWriteAMarkerWhenDeletingAMissingKey() {
     done("add", "b");
 
     assertEquals("1\n", done("del", "b", "never"));
@@ -66,14 +66,14 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldSayThatNothingIsKeptOfAKey() {
+  void shouldReportThatAKeyHasNoHistory() {
     done("add", "b");
 
     refused(ExitCode.REFUSED, "no history for key 'k' in bucket 'b'", "history", "b", "k");
   }
 
   @Test
-  void shouldSayInTheSameWordsThatThereIsNoBucket() {
+  void shouldReportAMissingBucketConsistentlyAcrossCommands() {
     String said =
         "bucket 'b' does not exist: create it with 'holdfast kv add b --history 20',"
             + " which keeps 20 values per key\n";
@@ -87,7 +87,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldSayInPlainWordsThatAValueIsTooLargeOrABucketFull() {
+  void shouldExplainThatAValueIsTooLargeOrABucketIsFull() {
     done("add", "small", "--max-value", "10");
     done("add", "full", "--max-bytes", "20");
     done("put", "full", "a", "1234567890");
@@ -119,7 +119,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldPrintWhatEachWriteDidAsJson() {
+  void shouldPrintTheResultOfEachWriteAsJson() {
     done("add", "b", "--json");
     assertEquals(
         Map.of("bucket", "b", "key", "k", "revision", 1),
@@ -166,7 +166,7 @@ class KvCommandTest {
 
   /** NATS ADR-43, as the help of {@code --ttl} says. */
   @Test
-  void shouldUncoverTheValueBeforeOneThatExpires() throws Exception {
+  void shouldReturnThePreviousValueWhenTheLatestExpires() throws Exception {
     done("add", "b", "--history", "2");
     done("put", "b", "k", "old");
     done("put", "b", "k", "new", "--ttl", "1ms");
@@ -181,7 +181,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldWatchFromTheNewestEntryOn() {
+  void shouldStartAWatchWithTheLatestEntries() {
     done("add", "b");
     done("put", "b", "a", "1");
     done("put", "b", "b", "2");

@@ -30,7 +30,7 @@ class LockCommandTest {
   }
 
   @Test
-  void shouldListLocksAndTakeOneFromItsHolder() throws Exception {
+  void shouldListLocksAndEvictAHolder() throws Exception {
     assertEquals("", lock.done("ls"));
     MutexHandle held = locks.mutex("orders").acquire(LONG);
 
@@ -55,7 +55,7 @@ class LockCommandTest {
   }
 
   @Test
-  void shouldTellWhoHoldsUpWhom() throws Exception {
+  void shouldShowTheWaitChainAndDetectADeadlock() throws Exception {
     assertEquals("orders: it is free, 0 waiting\n", lock.done("why", "orders"));
     var thread = Executors.newSingleThreadExecutor();
     try {

@@ -58,7 +58,7 @@ class NodeRepairsTest {
   @Test
   @Tag("extended")
   @Repairs({Kind.NO_LEADER, Kind.NODE_DOWN, Kind.NODE_CHANGING})
-  void shouldShowTheNodesUntilTheyAreStarted() throws Exception {
+  void shouldReportDownOrJoiningNodesUntilTheyStart() throws Exception {
     List<InetSocketAddress> addresses = OwnAddress.choose().free(3);
     var peers = Map.of("n1", addresses.get(0), "n2", addresses.get(1));
     url = start(node("n1").cluster(peers).newCluster()).url().orElseThrow();

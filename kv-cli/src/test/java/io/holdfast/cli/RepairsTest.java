@@ -16,7 +16,7 @@ class RepairsTest {
   private static final Path SOURCES = Path.of("src/test/java");
 
   @Test
-  void shouldTestTheCommandOfEveryKind() throws Exception {
+  void shouldHaveARepairTestForEveryProblemKind() throws Exception {
     var untested = EnumSet.allOf(Kind.class);
     try (var files = Files.walk(SOURCES)) {
       for (Path file : files.filter(each -> each.toString().endsWith("Test.java")).toList()) {

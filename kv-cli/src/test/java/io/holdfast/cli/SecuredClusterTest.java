@@ -154,7 +154,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void shouldEndAndNameTheMissingRight() throws Exception {
+  void shouldExitAndNameTheMissingPermission() throws Exception {
     Files.writeString(directory.resolve("password"), "pw");
     Files.writeString(
         directory.resolve("users.conf"),

@@ -105,7 +105,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldTellElectionsAndPartitionsFromLocksByTheirRecords() throws Exception {
+  void shouldDistinguishElectionsAndPartitionsFromLocksByTheirRecords() throws Exception {
     try (var elections = Elections.on(status.store(), options -> options.bucket("leaders"));
         var partitions = Locks.on(status.store(), options -> options.purpose("partition"));
         var olderElections = Locks.on(status.store(), options -> options.bucket("elections"));

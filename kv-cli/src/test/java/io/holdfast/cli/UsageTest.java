@@ -73,7 +73,7 @@ class UsageTest {
         "help nothing | holdfast has no command 'nothing' | holdfast help",
         "help kv nothing | holdfast kv has no command 'nothing' | holdfast help kv",
       })
-  void shouldSayWhatIsWrongAndWhichHelpToRead(String line, String wrong, String help) {
+  void shouldReportAUsageErrorAndPointToTheRelevantHelp(String line, String wrong, String help) {
     assertEquals(ExitCode.USAGE, run(line));
 
     List<String> said = errors().lines().toList();
@@ -151,7 +151,7 @@ class UsageTest {
         "kv put b  v | the key is empty: a key is made of",
         "kv put b a\tb v | has a blank or control character at index 1: a key is made of",
       })
-  void shouldRefuseInOneLineWhatMakesNoSense(String line, String wrong) {
+  void shouldRejectInvalidArgumentsWithAOneLineError(String line, String wrong) {
     assertEquals(ExitCode.USAGE, run(line));
 
     List<String> said = errors().lines().toList();
@@ -164,7 +164,7 @@ class UsageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"server --port 0 --data", "doctor", "bench put --data"})
-  void shouldRefuseADirectoryWithoutAName(String line) {
+  void shouldRejectAnEmptyDirectoryPath(String line) {
     var arguments = new ArrayList<>(List.of(line.split(" ", -1)));
     arguments.add("");
 
@@ -173,7 +173,7 @@ class UsageTest {
   }
 
   @Test
-  void shouldTellAnUnknownHostFromASilentServer() {
+  void shouldReportAnUnknownHostByName() {
     assertEquals(
         ExitCode.UNREACHABLE, run("kv ls --timeout 1s --url nats://no-such-host.invalid:4222"));
     assertTrue(errors().contains("host 'no-such-host.invalid' is unknown"), errors());
@@ -187,7 +187,7 @@ class UsageTest {
   }
 
   @Test
-  void shouldListExitCodesAndSayWhereJsonIs() {
+  void shouldListExitCodesAndTheJsonOptionInTheHelp() {
     assertEquals(ExitCode.DONE, run("help"));
 
     for (int code = 0; code <= 7; code++) {
@@ -198,7 +198,7 @@ class UsageTest {
   }
 
   @Test
-  void shouldNameTheEnvironmentOfAServer() {
+  void shouldListEnvironmentVariablesInTheServerHelp() {
     assertEquals(ExitCode.DONE, run("help server"));
 
     assertTrue(shown().contains("HOLDFAST_DATA"), shown());
@@ -207,7 +207,7 @@ class UsageTest {
   }
 
   @Test
-  void shouldShowWhereTheCommandOfALockBeginsAndHowLongItWaits() {
+  void shouldShowTheSyntaxAndDefaultWaitInTheLockHelp() {
     assertEquals(ExitCode.DONE, run("help lock"));
 
     assertTrue(shown().startsWith("Usage: holdfast lock [OPTIONS] NAME -- COMMAND..."), shown());
@@ -216,21 +216,21 @@ class UsageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--version", "kv --version", "kv put -V", "server --version"})
-  void shouldSayItsVersionWhereverItIsAsked(String line) {
+  void shouldPrintTheVersionFromAnyCommand(String line) {
     assertEquals(ExitCode.DONE, run(line));
 
     assertTrue(shown().startsWith("holdfast "), shown());
   }
 
   @Test
-  void shouldSayWhatKeysAreMadeOf() {
+  void shouldListValidKeyCharactersInTheHelp() {
     assertEquals(ExitCode.DONE, run("help kv put"));
 
     assertTrue(shown().replaceAll("\\s+", " ").contains("letters, digits and - _ / ="), shown());
   }
 
   @Test
-  void shouldTellAnErrorAsJsonWhereThatIsAskedFor() {
+  void shouldPrintAnErrorAsJsonWhenRequested() {
     int code = Holdfast.run("kv", "get", "b", "k", "--json", "--url", "nats://127.0.0.1:1");
 
     assertEquals(ExitCode.UNREACHABLE, code);
@@ -241,14 +241,14 @@ class UsageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"help kv del", "help kv purge"})
-  void shouldSayThatAMarkerIsWrittenEvenForNothing(String line) {
+  void shouldDocumentThatDeletingAMissingKeyWritesAMarker(String line) {
     assertEquals(ExitCode.DONE, run(line));
 
     assertTrue(shown().replaceAll("\\s+", " ").contains("even if the key does not exist"), shown());
   }
 
   @Test
-  void shouldSayWhatALockCannotDo() {
+  void shouldDocumentTheLimitationsOfLockInItsHelp() {
     assertEquals(ExitCode.DONE, run("help lock"));
 
     assertTrue(shown().contains("SIGKILL"), shown());

@@ -44,7 +44,7 @@ class CodecTest {
     "10us, PT0.00001S",
     "PT1.5S, PT1.5S",
   })
-  void shouldReadDurationsAsPeopleWriteThem(String text, Duration duration) {
+  void shouldParseHumanReadableDurations(String text, Duration duration) {
     assertEquals(duration, read(Codec.duration(), text));
   }
 

@@ -132,7 +132,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldServeTheDefaultAndReportABadValueThatWasThereFirst() {
+  void shouldServeTheDefaultAndReportAnInvalidInitialValue() {
     long bad = put("limit", "many");
     put("other", "fine");
 
@@ -226,7 +226,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldNameTheRefusalOfACodecThatGivesNoMessage() {
+  void shouldReportTheExceptionClassWhenACodecGivesNoMessage() {
     var view = world.view();
     var limit =
         view.value(
@@ -246,7 +246,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldRefuseAKeyItCouldNeverSee() {
+  void shouldRejectAnInvalidKeyOrOneOutsideItsFilters() {
     var view = world.ready(on("app.>"));
 
     var failure =
@@ -258,7 +258,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldRefuseANameThatNoBucketHas() {
+  void shouldRejectAnInvalidBucketName() {
     var options = world.options();
 
     assertThrows(

@@ -133,7 +133,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldWriteLittleHoweverMuchChanges() {
+  void shouldLimitReportWritesDuringFrequentChanges() {
     start(first, "web-1");
     world.time().advance(SOON);
     long before = reportsWritten();
@@ -157,7 +157,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldNeedTheStoreToReport() {
+  void shouldRejectInstanceReportingWithoutAStoreOrAValidName() {
     var options = ConfigOptions.on(world.time()).instance("web-1");
 
     assertThrows(InvalidArgumentException.class, () -> ConfigView.on(settings.bucket(), options));

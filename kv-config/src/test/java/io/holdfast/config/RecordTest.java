@@ -152,7 +152,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldHideAllOfASecretThatHasAnotherInIt() {
+  void shouldMaskAWholeSecretThatContainsAnotherSecret() {
     world.putAll("vault.pin", "7", "vault.token", "hunter77");
 
     assertEquals(
@@ -180,7 +180,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldKeepTheLastGoodOneAndReportTheBad() {
+  void shouldKeepTheLastValidRecordAndReportTheInvalidOne() {
     world.put("pool.size", "8");
     var pool = world.view().bind("pool", Pool.class);
     var good = pool.get();
@@ -249,7 +249,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldShowNothingOfASecretRecordOrList() {
+  void shouldMaskSecretRecordsAndListsInRejections() {
     world.putAll("s.login.user", "ann", "s.login.token", "hunter2", "s.keys", "k1, k2");
     var service = world.view().bind("s", Service.class);
     assertEquals(
@@ -274,7 +274,7 @@ class RecordTest {
   record BadDefault(@Default("many") int number) {}
 
   @Test
-  void shouldRefuseARecordThatNoKeysCanMake() {
+  void shouldRejectARecordThatCannotBeBound() {
     var view = world.view();
 
     assertRefused("Endless contains itself", () -> view.bind("x", Endless.class));

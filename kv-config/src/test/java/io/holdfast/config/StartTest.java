@@ -75,7 +75,7 @@ class StartTest {
   }
 
   @Test
-  void shouldKeepItsValuesAndItsCopyWhenTheBucketReturnsUnwritten() {
+  void shouldKeepItsValuesAndLocalCopyWhenTheBucketIsRecreatedEmpty() {
     settings.write("limit", "7");
     var view = start();
     var limit = view.value("limit", 1);

@@ -139,7 +139,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldElectTheNextWhenTheLeaderDies() {
+  void shouldElectTheNextCandidateWhenTheLeaderDies() {
     get(alice.campaign("a:1"));
     var second = bob.campaign("b:1");
 

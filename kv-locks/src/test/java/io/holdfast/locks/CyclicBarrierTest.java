@@ -104,7 +104,7 @@ class CyclicBarrierTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 15, 25, 35, 45, 55, 65})
-  void shouldBreakWheneverAPartyCancelsOnItsWayIn(int afterMillis) {
+  void shouldBreakWhenAPartyCancelsAtAnyPointOfItsArrival(int afterMillis) {
     var waiting = come(alice);
     bob.link.delay(Duration.ofMillis(10));
 

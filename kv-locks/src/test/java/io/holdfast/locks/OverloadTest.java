@@ -211,7 +211,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldNotLeaveTheLockIdleWhilePassedOverCallersWait() {
+  void shouldNotLeaveTheLockIdleWhileSkippedCallersWait() {
     var client = clients(1, ROUND_TRIP).get(0);
     arrive(1_000, 1, i -> call(Recipe.MUTEX, client, Exit.TIMEOUT, i));
     world.time.advance(PATIENCE.plusMillis(100));
@@ -318,7 +318,7 @@ class OverloadTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldRefuseTheExcessOfCallsForFreeLocks(Exit exit) {
+  void shouldRejectExcessCallsForFreeLocksAndKeepThroughput(Exit exit) {
     var client = clients(1, ofMillis(100)).get(0);
     var patience = ofSeconds(1);
     int capacity = 256 * 10;

@@ -173,7 +173,7 @@ class PlainMutexTest {
 
   /** Until the client queues, each create loses to a holder who has left before it is read. */
   @Test
-  void shouldQueueForALockThatIsNeverSeenHeld() {
+  void shouldQueueWhenCreateConflictsButReadsShowNoHolder() {
     var conflict = new AlreadyExistsException("key 'lock.a' exists");
     var queued = new AtomicBoolean();
     Interceptor contention =

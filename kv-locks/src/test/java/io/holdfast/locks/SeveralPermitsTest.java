@@ -110,7 +110,7 @@ class SeveralPermitsTest {
   /** Earlier releases know nothing of counts: they admit a holder while fewer keys are live. */
   @ParameterizedTest
   @CsvSource({"3, true", "4, false"})
-  void shouldCountEveryPermitForAnEarlierRelease(int taken, boolean admitted) {
+  void shouldMakeEveryHeldPermitVisibleToOlderClients(int taken, boolean admitted) {
     assertTrue(request(alice, taken).isDone());
     long size = world.get(world.bucket().getAsync("semaphore.a.size")).orElseThrow().revision();
 
@@ -130,7 +130,7 @@ class SeveralPermitsTest {
   /** An earlier release evicts only the key that it was given. */
   @ParameterizedTest
   @CsvSource({"0, true", "0, false", "2, true", "2, false"})
-  void shouldFreeTheRestAfterAnEarlierReleaseEvictsOnePermit(int permit, boolean releases) {
+  void shouldFreeTheRemainingPermitsAfterAnOlderClientEvictsOne(int permit, boolean releases) {
     Hold hold = request(alice, 3).join();
     Entry evicted = held().get(permit);
     world.get(

@@ -31,7 +31,7 @@ class ThreadOwnedReadWriteLockTest {
   private final ThreadOwnedLock write = ours.asLock().writeLock();
 
   @Test
-  void shouldCountTheEntriesOfEachSide() {
+  void shouldCountReadAndWriteHoldsSeparately() {
     write.lock();
     assertTrue(ours.asLock().writeLock().tryLock());
     read.lock();
@@ -148,7 +148,7 @@ class ThreadOwnedReadWriteLockTest {
   }
 
   @Test
-  void shouldLimitTheHoldOfADowngradedHandle() throws InterruptedException {
+  void shouldApplyTheMaximumHoldTimeAfterADowngrade() throws InterruptedException {
     var limited = ours.atMost(Duration.ofSeconds(5)).preferringWriters();
     Hold reading = limited.downgrade(limited.writeLock().acquire(LONG));
 

@@ -26,7 +26,7 @@ class ClusterSettingTest {
   }
 
   @Test
-  void shouldTakeTheElectionTimeoutThatIsAskedFor() {
+  void shouldUseTheConfiguredOrDefaultElectionTimeout() {
     assertEquals(Duration.ofMillis(1500), with(null).options().electionTimeout());
     assertEquals(Duration.ofSeconds(2), with(Duration.ofSeconds(2)).options().electionTimeout());
   }
@@ -60,7 +60,7 @@ class ClusterSettingTest {
   }
 
   @Test
-  void shouldRefuseAnElectionTimeoutOutOfRangeOrForNobody() {
+  void shouldRejectAnElectionTimeoutOutOfRangeOrWithoutACluster() {
     var brief = assertThrows(InvalidArgumentException.class, () -> with(Duration.ofMillis(99)));
     var nobody =
         assertThrows(

@@ -62,7 +62,7 @@ class EncryptedClusterTest {
 
   @Test
   @Tag("extended")
-  void shouldServeAndGrow() throws Exception {
+  void shouldReplicateWritesAndAddANodeOverTls() throws Exception {
     var authority = TestAuthority.in(folder);
     List<InetSocketAddress> free = OwnAddress.choose().free(3);
     for (int i = 1; i <= 3; i++) {
@@ -105,7 +105,7 @@ class EncryptedClusterTest {
   }
 
   @Test
-  void shouldListenBeyondThisMachineOnlyWithCertificatesOrWhenToldThatThisIsInsecure()
+  void shouldListenBeyondLoopbackOnlyWithTlsOrInInsecureMode()
       throws Exception {
     int port;
     try (var free = new ServerSocket(0)) {
@@ -124,7 +124,7 @@ class EncryptedClusterTest {
   }
 
   @Test
-  void shouldRefuseCertificatesForNobody() {
+  void shouldRejectPeerCertificatesWithoutACluster() {
     assertThrows(
         InvalidArgumentException.class,
         () -> HoldfastNode.builder().data(folder.resolve("n")).peerTls(tls("n1")).start());

@@ -53,7 +53,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldHaltWithoutAWordAndKeepWhatWasAcknowledged() throws Exception {
+  void shouldHaltWithoutNotifyingClientsAndKeepAcknowledgedWrites() throws Exception {
     var node = HoldfastNode.builder().data(directory).listen(0).start();
     node.store().createBucket(BucketConfig.of("b")).put("key", "value");
     InetSocketAddress at = node.address().orElseThrow();
@@ -88,7 +88,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldShowClientsTheStoreItGivesInProcess() throws Exception {
+  void shouldShareOneStoreBetweenRemoteAndInProcessClients() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var scheduler = ThreadScheduler.create("client");
         var client = connect(node, scheduler)) {
@@ -131,7 +131,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldForgetWhatItKeptInMemory() throws Exception {
+  void shouldLoseInMemoryDataOnRestart() throws Exception {
     try (var node = HoldfastNode.builder().memory().start()) {
       node.store().createBucket(BucketConfig.of("b"));
     }
@@ -141,7 +141,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldEndItsServerAndItsStoreOnceHoweverOftenItIsClosed() throws Exception {
+  void shouldCloseItsServerAndStoreIdempotently() throws Exception {
     var node = durable().listen(0).start();
     InetSocketAddress address = node.address().orElseThrow();
 
@@ -196,14 +196,14 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldAskForExactlyOnePlaceForItsData() {
+  void shouldRequireEitherMemoryOrADataDirectory() {
     assertThrows(InvalidArgumentException.class, () -> HoldfastNode.builder().start());
     assertThrows(InvalidArgumentException.class, () -> durable().memory().start());
   }
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 65_536})
-  void shouldRefuseAPortThatCannotBe(int port) {
+  void shouldRejectAnOutOfRangePort(int port) {
     var failure =
         assertThrows(
             InvalidArgumentException.class,
@@ -216,7 +216,7 @@ class HoldfastNodeTest {
   /** G41. */
   @Test
   @Tag("G41")
-  void shouldServeOtherMachinesOnlyWhenToldThatItIsInsecure() {
+  void shouldRefuseToListenBeyondLoopbackByDefault() {
     var failure =
         assertThrows(
             InvalidArgumentException.class,
@@ -225,7 +225,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldHoldClientsToOtherLimitsButListenWhereItWasTold() throws Exception {
+  void shouldApplyCustomLimitsWithoutChangingTheListenAddress() throws Exception {
     try (var node =
             HoldfastNode.builder()
                 .memory()
@@ -248,7 +248,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldRefusePeriodsTooShortToKeep() {
+  void shouldRejectAZeroScrubIntervalOrHungDiskTimeout() {
     var builder = HoldfastNode.builder();
 
     assertThrows(InvalidArgumentException.class, () -> builder.scrubEvery(Duration.ZERO));

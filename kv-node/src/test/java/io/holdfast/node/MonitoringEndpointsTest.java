@@ -182,7 +182,7 @@ class MonitoringEndpointsTest {
   }
 
   @Test
-  void shouldNotBeReadyOnceTheStoreIsClosedOrTheNodeIsAboutTo() {
+  void shouldNotBeReadyWhenTheStoreIsClosedOrTheNodeIsClosing() {
     LocalStore store = InMemoryStore.open();
     var pages =
         new MonitoringEndpoints(store, null, null, new NodeCertificates(null, null), () -> "");
@@ -221,7 +221,7 @@ class MonitoringEndpointsTest {
   @Test
   @Tag("G41")
   @Tag("G44")
-  void shouldKeepThePagesOnLoopbackUnlessToldOtherwise() {
+  void shouldRejectANonLoopbackAddressOrInvalidPortByDefault() {
     var open = HoldfastNode.builder().memory().http("0.0.0.0", 0);
 
     assertThrows(InvalidArgumentException.class, open::start);
@@ -230,7 +230,7 @@ class MonitoringEndpointsTest {
 
   @Test
   @Tag("G44")
-  void shouldServeNoPagesUnlessAsked() {
+  void shouldDisableHttpByDefault() {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       assertTrue(node.httpUrl().isEmpty());
     }

@@ -59,7 +59,7 @@ class PeerAdvertiserTest {
   }
 
   @Test
-  void shouldTellClientsOfNodesThatComeAndGo() throws Exception {
+  void shouldNotifyClientsWhenNodesJoinOrLeave() throws Exception {
     List<InetSocketAddress> free = OwnAddress.choose().free(3);
     var addresses = Map.of("n1", free.get(0), "n2", free.get(1), "n3", free.get(2));
     for (String name : addresses.keySet()) {
@@ -121,7 +121,7 @@ class PeerAdvertiserTest {
   }
 
   @Test
-  void shouldRefuseToTellOfWhatIsNoAddress() {
+  void shouldRejectAnInvalidAdvertisedAddress() {
     assertThrows(
         InvalidArgumentException.class, () -> HoldfastNode.builder().clientAdvertise("outside"));
   }

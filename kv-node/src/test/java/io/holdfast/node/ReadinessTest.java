@@ -83,7 +83,7 @@ class ReadinessTest {
 
   @Test
   @Tag("G15")
-  void shouldSayThatTheDiskIsFullWhileWritesAreRefusedAndBeReadyAgainAfterwards() throws Exception {
+  void shouldReportAFullDiskAndBecomeReadyOnceSpaceIsFreed() throws Exception {
     try (var store = open()) {
       var pages = pages(store);
       Bucket bucket = store.createBucket(BucketConfig.of("b"));

@@ -27,7 +27,7 @@ class WireRestartTest {
 
   @Test
   @Tag("W95")
-  void shouldKnowAMessageIdFromBeforeTheRestart() throws Exception {
+  void shouldDeduplicateAMessageIdAcrossARestart() throws Exception {
     try (var node = start()) {
       node.store().createBucket(BucketConfig.of("B"));
       node.store().bucket("B").put("other", "v");
@@ -41,7 +41,7 @@ class WireRestartTest {
 
   @Test
   @Tag("W125")
-  void shouldGoOnWithTheConsumersFromBeforeTheRestart() throws Exception {
+  void shouldKeepConsumersAcrossARestart() throws Exception {
     String config =
         "{\"stream_name\":\"KV_B\",\"config\":{\"name\":\"c\",\"deliver_subject\":\"_D\",\"filter_subject\":\"$KV.B.>\","
             + "\"inactive_threshold\":300000000000}}";

@@ -44,7 +44,7 @@ class BoundedDiskTest {
   }
 
   @Test
-  void shouldHoldABoundedLogAndOneSnapshotHoweverMuchIsOverwritten() throws InterruptedException {
+  void shouldBoundLogAndSnapshotSizeUnderRepeatedOverwrites() throws InterruptedException {
     long puts = WRITTEN / VALUE_BYTES;
     long mostLog = 0;
     try (var store = open()) {

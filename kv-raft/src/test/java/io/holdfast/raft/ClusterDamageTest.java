@@ -38,7 +38,7 @@ class ClusterDamageTest {
    * still has can be read there.
    */
   @Test
-  void shouldServeNothingOlderWhenAMajorityIsDamaged() throws Exception {
+  void shouldServeNoStaleDataWhenAMajorityIsDamaged() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
       nodes.createBucket("B");
       for (int i = 0; i < KEYS; i++) {

@@ -27,7 +27,7 @@ class ClusterStateTest {
 
   /** Of whatever goes into a state: values, time to live, history, markers. No node stops. */
   @Test
-  void shouldFindTheStatesOfAllNodesEqual() throws Exception {
+  void shouldReportEqualStatesInAHealthyCluster() throws Exception {
     var stopped = new CopyOnWriteArrayList<Throwable>();
     var compared = new CopyOnWriteArrayList<Boolean>();
     var listener =

@@ -188,7 +188,7 @@ class ClusterStoreTest {
   @Test
   @Tag("G1")
   @Tag("extended")
-  void shouldRefuseInAMinorityAndReadNothingStale() throws Exception {
+  void shouldRejectWritesAndLinearizableReadsWithoutAQuorum() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     Bucket alone = store(1).bucket("B");
     alone.put("k", "v");

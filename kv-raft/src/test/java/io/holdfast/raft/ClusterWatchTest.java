@@ -81,7 +81,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void shouldWaitForARevisionOfTheFutureAndShowNothingOlder() throws Exception {
+  void shouldStartAWatchAtAFutureRevisionAndSkipEarlierEntries() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options)) {
       once(() -> nodes.store(1).createBucket(BucketConfig.builder("B").history(64).build()));
       for (int i = 1; i <= 5; i++) {

@@ -72,7 +72,7 @@ class DurableStoreFaultTest {
 
   /** Guarantee G8: many commands share a sync. */
   @Test
-  void shouldShareASyncAmongCommandsThatCameTogether() throws InterruptedException {
+  void shouldShareSyncsAmongConcurrentCommands() throws InterruptedException {
     try (var store = open(Fsync.SYNC)) {
       store.createBucket(BucketConfig.of("data"));
       var release = new CountDownLatch(1);

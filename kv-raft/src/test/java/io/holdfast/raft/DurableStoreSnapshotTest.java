@@ -60,7 +60,7 @@ class DurableStoreSnapshotTest {
   }
 
   @Test
-  void shouldCutTheLogBehindSnapshotsAndFindEverythingAgain() throws InterruptedException {
+  void shouldCompactTheLogAndRecoverFromTheSnapshot() throws InterruptedException {
     Outcome first;
     try (var store = open(data)) {
       store.createBucket(BucketConfig.of("data"));
@@ -116,7 +116,7 @@ class DurableStoreSnapshotTest {
 
   /** What a copy of the files holds at any moment is what a killed process leaves behind. */
   @Test
-  void shouldFindEverythingAcknowledgedInFilesTakenFromARunningStore() throws Exception {
+  void shouldRecoverAcknowledgedWritesFromACopyOfARunningStore() throws Exception {
     Path copy = folder.resolve("copy");
     try (var store = DurableStore.open(DurableStoreOptions.at(data).build(), opener())) {
       var bucket = store.createBucket(BucketConfig.of("data"));

@@ -35,7 +35,7 @@ class DurableStoreTest {
   }
 
   @Test
-  void shouldFindEverythingAgainAfterARestart() throws InterruptedException {
+  void shouldKeepDataAcrossARestart() throws InterruptedException {
     try (var store = open()) {
       var bucket = store.createBucket(BucketConfig.of("config"));
       bucket.put("greeting", Bytes.utf8("hello"));

@@ -97,7 +97,7 @@ class DurableStoreTimeTest {
 
   /** On a busy machine ticks come late, again and again; time must not fall behind for it. */
   @Test
-  void shouldKeepPaceWhenEveryTickComesLate() throws InterruptedException {
+  void shouldExpireOnTimeWhenEveryTickIsLate() throws InterruptedException {
     try (var store = open()) {
       grant(store);
 
@@ -147,7 +147,7 @@ class DurableStoreTimeTest {
   }
 
   @Test
-  void shouldExpireAWaveInSeveralEntriesWithoutWaitingForMoreTicks() throws InterruptedException {
+  void shouldFinishAMassExpiryWithoutWaitingForMoreTicks() throws InterruptedException {
     int leases = 6 * Command.Expire.USUALLY;
     try (var store = open()) {
       grant(store);

@@ -129,7 +129,7 @@ class FailOverTest {
 
   @Test
   @Tag("G6")
-  void shouldHoldWritesOverTheLossOfTheLeaderAndLoseNone() throws Exception {
+  void shouldQueueWritesDuringALeaderFailoverAndLoseNone() throws Exception {
     for (int round = 0; round < 3; round++) {
       String gone = leader();
       var callers = new ArrayList<Caller>();

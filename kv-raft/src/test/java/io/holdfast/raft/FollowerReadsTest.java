@@ -31,7 +31,7 @@ class FollowerReadsTest {
 
   /** A session that goes from node to node takes along what it has seen. */
   @Test
-  void shouldReadAtTheRevisionOfTheTokenOrLaterAtEveryNode() throws Exception {
+  void shouldHonourTheMinimumRevisionOfAReadOnEveryNode() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options)) {
       nodes.createBucket("B");
       // Once: asking for a bucket is a read past the fence, behind which nobody lags.

@@ -42,7 +42,7 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldAlternateOnTheSameFiles() throws InterruptedException {
+  void shouldKeepDataWhenGroupImplementationsAlternateOnOneDirectory() throws InterruptedException {
     long revision = 0;
     for (int round = 0; round < ROUNDS; round++) {
       try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
@@ -78,7 +78,7 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldTakeOverSnapshotsToo() throws InterruptedException {
+  void shouldReadSnapshotsOfTheOtherGroupImplementation() throws InterruptedException {
     for (int round = 0; round < 4; round++) {
       try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
         var bucket =

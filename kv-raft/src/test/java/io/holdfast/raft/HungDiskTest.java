@@ -128,7 +128,7 @@ class HungDiskTest {
 
   /** The disk may have answered long ago: a process that was stopped cannot tell. */
   @Test
-  void shouldNotChargeAPauseOfTheProcessToTheDisk() throws IOException {
+  void shouldNotMistakeAProcessPauseForAHungDisk() throws IOException {
     watchOneFile();
     try (var held = gate) {
       var sync = held.holdBackSync();
@@ -143,7 +143,7 @@ class HungDiskTest {
   }
 
   @Test
-  void shouldEndTheStoreWhenASyncDoesNotReturnWithinTheLimit() {
+  void shouldStopTheStoreWhenASyncExceedsTheTimeout() {
     try (var store = open();
         var held = gate) {
       var write = held.holdBack(store);
@@ -164,7 +164,7 @@ class HungDiskTest {
   }
 
   @Test
-  void shouldEndAStoreWhoseDiskHangsWhileItOpens() {
+  void shouldFailToOpenWhenTheDiskHangs() {
     disk.holdSyncs(gate.open);
     var opening = CompletableFuture.supplyAsync(this::openNow, scheduler);
     try (var held = gate) {

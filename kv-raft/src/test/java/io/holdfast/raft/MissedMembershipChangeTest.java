@@ -105,7 +105,7 @@ class MissedMembershipChangeTest {
   }
 
   @Test
-  void shouldAskForTheNewTokenWhenAHealedNodeStartsWithItsOldOne() throws Exception {
+  void shouldRequireTheNewJoinTokenAfterANodeIsHealed() throws Exception {
     open("n2", ClusterOptions.of("n2", founders));
     String old = addFourthNode();
     nodes.stop(4);

@@ -102,7 +102,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldContinueAboveTheOldStoreAndAnEarlierRestore() throws Exception {
+  void shouldIssueHigherTokensAfterEachRestore() throws Exception {
     FencingToken last = populate().token();
     for (String name : List.of("first", "second")) {
       RECOVERY.restore(backup(), folder.resolve(name));
@@ -111,7 +111,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldRequireAFloorIfTheClockIsBehind() throws Exception {
+  void shouldRequireATokenFloorIfTheClockIsBehind() throws Exception {
     var floor = new FencingToken(populate().token().incarnation() + 1_000_000, 77);
     assertMessage(
         "--token-floor",
@@ -152,7 +152,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldLeaveNothingThatStartsWhenTheDiskIsFull() throws Exception {
+  void shouldRefuseToOpenARestoreThatFailedOnAFullDisk() throws Exception {
     Entry last = populate();
     assertThrows(
         DiskFullException.class,

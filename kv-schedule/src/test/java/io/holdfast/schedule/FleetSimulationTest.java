@@ -31,12 +31,12 @@ class FleetSimulationTest {
   private static final Set<String> AS_PROMISED = Set.of(AGAIN);
 
   @Test
-  void shouldKeepItsPromisesInEverySchedule() throws IOException {
+  void shouldKeepItsGuaranteesInEverySchedule() throws IOException {
     check(world -> FleetSimulation.run(world, AS_PROMISED));
   }
 
   @Test
-  void shouldKeepItsPromisesWhenSomeProcessesSpreadTheirJobs() throws IOException {
+  void shouldKeepItsGuaranteesWhenSomeProcessesSpreadTheirJobs() throws IOException {
     check(FleetSimulation::runSpread);
   }
 

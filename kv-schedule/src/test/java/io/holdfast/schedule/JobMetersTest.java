@@ -44,7 +44,7 @@ class JobMetersTest {
   }
 
   @Test
-  void shouldShowRunsAndWhatTheySkip() {
+  void shouldRecordRunsAndSkippedTicks() {
     run(
         (scheduler, run, authority) ->
             TimedWork.start(scheduler, Duration.ofSeconds(150), run, done -> {}),

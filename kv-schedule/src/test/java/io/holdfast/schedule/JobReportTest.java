@@ -50,7 +50,7 @@ class JobReportTest {
   }
 
   @Test
-  void shouldTellAnActiveRunFromAnInterruptedOne() {
+  void shouldDistinguishAnActiveRunFromAnInterruptedOne() {
     Jobs first = start(job("poll", Duration.ofHours(1)));
     time.advance(PERIOD.multipliedBy(3));
     assertEquals(State.OVERRUNNING, report().state());

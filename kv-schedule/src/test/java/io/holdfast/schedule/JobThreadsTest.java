@@ -59,7 +59,7 @@ class JobThreadsTest {
   }
 
   @Test
-  void shouldInterruptWorkThatWaitsWhenItIsClosed() throws Exception {
+  void shouldInterruptABlockedJobOnClose() throws Exception {
     var begun = new CountDownLatch(1);
     var interrupted = new CompletableFuture<Run>();
     try (var store = InMemoryStore.open()) {
@@ -86,7 +86,7 @@ class JobThreadsTest {
   }
 
   @Test
-  void shouldDrainForAsLongAsItTakes() throws Exception {
+  void shouldWaitForARunWhenDrainingWithoutATimeout() throws Exception {
     var begun = new CountDownLatch(1);
     var mayEnd = new CountDownLatch(1);
     try (var store = InMemoryStore.open();
@@ -136,7 +136,7 @@ class JobThreadsTest {
   }
 
   @Test
-  void shouldLeaveNoInterruptionToTheThreadThatItKept() {
+  void shouldClearTheInterruptFlagOfTheThreadAfterARun() {
     var work =
         ThreadWork.start(
             "wait", run -> Thread.currentThread().interrupt(), new CallingThreads(), RUN);
@@ -146,7 +146,7 @@ class JobThreadsTest {
   }
 
   @Test
-  void shouldEndWithWhateverTheWorkThrows() {
+  void shouldCompleteExceptionallyWhenTheJobThrowsAnError() {
     var error = new AssertionError("an error, not an exception");
     var work =
         ThreadWork.start(

@@ -125,7 +125,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldGoOnInAnotherProcessWithALargerToken() {
+  void shouldFailOverToAnotherProcessWithAHigherToken() {
     var a = process("a", job());
     process("b", job());
     passTo("00:01:30");
@@ -139,7 +139,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldLoseTheTickThatWasBegunWhenItsProcessDied() {
+  void shouldNotRerunATickWhoseProcessDiedByDefault() {
     var a = process("a", job());
     var b = process("b", job());
     passTo("00:01:02");
@@ -155,7 +155,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRunAgainWhatWasCutShortIfToldTo() {
+  void shouldRerunATickWhoseProcessDiedIfRerunsAreEnabled() {
     var a = process("a", job().rerunning());
     process("b", job().rerunning());
     passTo("00:01:02");
@@ -171,7 +171,7 @@ class JobsTest {
 
   /** Most work obeys its interruption by returning, and has not done all that it had to. */
   @Test
-  void shouldRunAgainWhatReturnedWhenItWasInterrupted() {
+  void shouldRerunAnInterruptedRunEvenIfItReturnedNormally() {
     var job = endless(true).rerunning();
     var a = process("a", job);
     process("b", job);
@@ -185,7 +185,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRunTheNewestTickLateWhenNobodyLedInTime() {
+  void shouldRunTheLatestTickLateAfterAPeriodWithoutALeader() {
     process("a", job().startingDeadline(Duration.ofMinutes(5))).scheduler.kill();
     passTo("00:03:20");
 
@@ -196,7 +196,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRecordAsMissedWhatIsTooLate() {
+  void shouldRecordATickPastItsStartingDeadlineAsMissed() {
     var impatient = job().startingDeadline(Duration.ofSeconds(10));
     process("a", impatient).scheduler.kill();
     passTo("00:03:20");
@@ -213,7 +213,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldNotRunATickAgainWhoseTimeComesLaterToAnotherProcess() {
+  void shouldNotRepeatATickOnANewLeaderWhoseClockIsBehind() {
     var a = process("a", job());
     var b = process("b", job());
     b.scheduler.wallError(Duration.ofMinutes(-3));
@@ -244,7 +244,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldSkipWhatPassesDuringARunIfItIsTooLateForIt() {
+  void shouldSkipTicksWhoseDeadlinePassesDuringARun() {
     length = Duration.ofSeconds(150);
     var a = process("a", job().startingDeadline(Duration.ofSeconds(10)));
 
@@ -274,7 +274,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRunOnceMoreWhenAnyProcessAsksForIt() {
+  void shouldRunOnceWhenAnotherProcessTriggersTheJob() {
     process("a", job());
     var tool = new Member("tool");
     passTo("00:01:30");
@@ -288,7 +288,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRunWhatWasAskedForDuringARunWhenThatHasEnded() {
+  void shouldCoalesceTriggersDuringARunIntoOneLaterRun() {
     var a = process("a", job());
     passTo("00:01:01");
 
@@ -300,7 +300,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldAnswerATriggerAlsoWhereATickIsDueAfterEachRun() {
+  void shouldClearATriggerEvenIfATickIsDueAfterEveryRun() {
     length = Duration.ofSeconds(70);
     process("a", job());
     passTo("00:01:30");
@@ -334,7 +334,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldGoOnAtOnceWhenWhoeverResumesHasAClockThatIsAhead() {
+  void shouldResumeImmediatelyEvenIfTheCallersClockIsAhead() {
     process("a", job());
     var laptop = new Member("laptop");
     laptop.scheduler.wallError(Duration.ofHours(1));
@@ -348,7 +348,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldGoOnAfterALeaderWhoseClockWasAheadOnceItsRunsAreDeleted() {
+  void shouldResumeOnceFutureDatedRunsAreDeleted() {
     var a = new Member("a");
     a.scheduler.wallError(Duration.ofHours(1));
     a.jobs.start(job());
@@ -366,7 +366,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldNotSkipAnythingWhenWhatRunsIsResumed() {
+  void shouldSkipNoTickWhenResumingAJobThatIsNotPaused() {
     process("a", job().startingDeadline(Duration.ofMinutes(5))).scheduler.kill();
     passTo("00:01:20");
 
@@ -377,7 +377,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldHoldBackWhatWasCutShortWhilePaused() {
+  void shouldDeferARerunWhileTheJobIsPaused() {
     var a = process("a", job().rerunning());
     var b = process("b", job().rerunning());
     passTo("00:01:02");
@@ -422,7 +422,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldLetARunEndBeforeItLeavesTheLead() {
+  void shouldFinishARunBeforeResigningOnDrain() {
     var a = process("a", job());
     process("b", job());
     passTo("00:01:02");
@@ -437,7 +437,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldInterruptWhatDoesNotEndInTime() {
+  void shouldInterruptARunThatExceedsTheDrainTimeout() {
     length = Duration.ofMinutes(10);
     var a = process("a", job());
     passTo("00:01:02");
@@ -451,7 +451,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldLeaveTheLeadInTimeAlthoughAJobIgnoresItsInterruption() {
+  void shouldResignInTimeEvenIfAJobIgnoresItsInterruption() {
     var stubborn = endless(false);
     var a = process("a", stubborn);
     process("b", stubborn);
@@ -466,7 +466,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldSayThatNobodyKnowsAJob() {
+  void shouldFailToTriggerAnUnknownJob() {
     var failure =
         assertThrows(
             CompletionException.class, () -> get(new Member("tool").jobs.triggerAsync("pol")));
@@ -475,7 +475,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldSayThatAJobCannotGoOnButNotEachTime() {
+  void shouldRateLimitLoggingOfRepeatedJobUpdateFailures() {
     process("a", job());
     var bucket = get(store.bucketAsync(Jobs.BUCKET));
     var config = get(bucket.statusAsync()).config();
@@ -493,7 +493,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldRefuseJobsThatCannotBeToldApart() {
+  void shouldRejectDuplicateInvalidOrMissingJobs() {
     var jobs = new Member("a").jobs;
 
     assertThrows(InvalidArgumentException.class, () -> jobs.start(job(), job()));

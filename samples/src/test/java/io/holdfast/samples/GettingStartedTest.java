@@ -45,7 +45,7 @@ class GettingStartedTest {
   }
 
   @Test
-  void shouldHaveATestThatPasses() throws Exception {
+  void shouldCompileAndPassTheDocumentedTest() throws Exception {
     var classPath = new URL[] {compile().toUri().toURL()};
     try (var loader = new URLClassLoader(classPath, getClass().getClassLoader())) {
       Class<?> test = loader.loadClass("demo.InvoicesTest");
@@ -64,7 +64,7 @@ class GettingStartedTest {
   }
 
   @Test
-  void shouldNameWhatThisBuildMakesAndTheVersionsThatItUses() throws Exception {
+  void shouldDocumentTheArtifactsAndVersionsOfThisBuild() throws Exception {
     String pom = Pages.code(PAGE, "xml").get(0).text();
     String parent = Files.readString(Pages.ROOT.resolve("pom.xml"));
     String bom = Files.readString(Pages.ROOT.resolve("bom/pom.xml"));

@@ -82,7 +82,7 @@ class JUnitSampleTest {
   }
 
   @Test
-  void shouldGoOnWithoutTheLeader(HoldfastCluster cluster) throws Exception {
+  void shouldKeepServingAfterTheLeaderIsKilled(HoldfastCluster cluster) throws Exception {
     var settings = cluster.store().createBucket(BucketConfig.of("settings"));
     settings.put("colour", "green");
 

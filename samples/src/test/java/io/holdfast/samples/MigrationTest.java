@@ -53,7 +53,7 @@ class MigrationTest {
 
   @Test
   @SuppressWarnings("LockNotBeforeTry") // A downgrade overlaps two locks.
-  void shouldDowngrade() {
+  void shouldDowngradeAWriteLockToAReadLock() {
     ThreadOwnedReadWriteLock prices = locks.readWriteLock("prices").asLock();
     prices.writeLock().lock();
     try {

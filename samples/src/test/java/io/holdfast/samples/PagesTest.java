@@ -15,7 +15,7 @@ class PagesTest {
   private static final Path SOURCES = Path.of("src", "main", "java", "io", "holdfast", "samples");
 
   @Test
-  void shouldListEverySampleWhereItsCommandIs() throws Exception {
+  void shouldListEverySampleOnTheSamplesPage() throws Exception {
     String page = Files.readString(Pages.ROOT.resolve("docs/samples.md"));
     try (var sources = Files.list(SOURCES)) {
       var missing =
@@ -32,7 +32,7 @@ class PagesTest {
 
   /** Either quoted from a sample or a test, which run, or compiled as a file of its own. */
   @Test
-  void shouldSayOfEveryPieceOfJavaWhereItIsCompiled() throws Exception {
+  void shouldTraceEveryJavaSnippetToACompiledSource() throws Exception {
     var quoted = new ArrayList<String>();
     for (Path page : Pages.all()) {
       for (var code : Pages.code(page, "java")) {
@@ -58,7 +58,7 @@ class PagesTest {
   }
 
   @Test
-  void shouldLinkOnlyToWhatExists() throws Exception {
+  void shouldLinkOnlyToExistingFiles() throws Exception {
     var link = Pattern.compile("\\]\\(([^)#:]+)\\)");
     int checked = 0;
     for (Path page : Pages.all()) {

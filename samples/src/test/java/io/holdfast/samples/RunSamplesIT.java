@@ -39,7 +39,7 @@ class RunSamplesIT {
     "KeyValue, orders.42 is paid",
     "Transfer, 'savings: 70'",
   })
-  void shouldRunByItself(String sample, String shown) throws Exception {
+  void shouldRunEachSampleStandalone(String sample, String shown) throws Exception {
     String printed = SampleProcess.output(directory, sample);
 
     assertTrue(printed.contains(shown), printed);
@@ -54,7 +54,7 @@ class RunSamplesIT {
     "Config, 16 threads",
     "Settings, settings are valid again"
   })
-  void shouldUseTheServerItIsGivenAsOftenAsItIsRun(String sample, String shown) throws Exception {
+  void shouldRunEachSampleTwiceAgainstAGivenServer(String sample, String shown) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       for (int run = 0; run < 2; run++) {
         String printed = SampleProcess.output(directory, sample, "--url", node.url().orElseThrow());

@@ -64,7 +64,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldHaveEveryRecipeOnOneConnection() throws InterruptedException {
+  void shouldUseEveryRecipeOverOneConnection() throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       String said = ConnectSample.run(node.url().orElseThrow());
 
@@ -74,7 +74,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldShareWhatMoreThanOneMayHold() throws Exception {
+  void shouldRunTheReadWriteLockAndSemaphoreSample() throws Exception {
     var prices = new SharedLocksSample.Prices();
     var printer = new SharedLocksSample.Printer();
     try (var node = HoldfastNode.builder().memory().start()) {
@@ -87,7 +87,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldBackUpOnceANight() throws InterruptedException {
+  void shouldKeepTheBackupLockForItsMinimumHoldTime() throws InterruptedException {
     var archive = new HoldTimesSample.Archive();
     try (var node = HoldfastNode.builder().memory().start();
         var locks = Locks.on(node.store())) {
@@ -100,7 +100,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldBeginTogetherAndWaitForAll() throws Exception {
+  void shouldRunTheBarrierAndLatchSample() throws Exception {
     var bank = new BarrierAndLatchSample.Bank();
     try (var node = HoldfastNode.builder().memory().start()) {
       assertTrue(BarrierAndLatchSample.run(node.store(), bank));
@@ -131,7 +131,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldHaveTheNextInstanceCollectWhenOneStops() throws InterruptedException {
+  void shouldFailOverToTheNextCollectorWhenOneStops() throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start()) {
       var mail = CollectorSample.run(node.store());
 
@@ -168,7 +168,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldCollectAnInvoiceOnceThoughBothInstancesWantTo() throws Exception {
+  void shouldCollectAnInvoiceOnceWhenTwoInstancesCompete() throws Exception {
     var ledger =
         new Ledger() {
           private final CyclicBarrier bothHaveLooked = new CyclicBarrier(2);
@@ -195,7 +195,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldHaveALedgerThatRefusesOldTokens() {
+  void shouldRejectStaleTokensInTheLedger() {
     var ledger = new Ledger();
     ledger.pay("A-1", new FencingToken(1, 7), "second");
 
@@ -214,7 +214,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldRefuseTheEarlierHolderWhereverTheDataIs(@TempDir Path folder) throws Exception {
+  void shouldRejectAStaleHolderAtEveryFencedResource(@TempDir Path folder) throws Exception {
     try (var node = HoldfastNode.builder().memory().start()) {
       var outcomes = FencedResourcesSample.run(node.store(), folder);
 
@@ -237,7 +237,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldRunAJobOnceWhoeverLeads() throws Exception {
+  void shouldRunEachTickOnceAcrossALeaderChange() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var readings = ScheduleSample.run(node.url().orElseThrow(), node.store());
 

@@ -185,7 +185,7 @@ class AnnotationOptionsTest {
 
   @Test
   @SuppressWarnings("unchecked")
-  void shouldStandForElectionWhenALazyBeanNeedsIt() throws Exception {
+  void shouldCampaignWhenALazyBeanNeedsLeadership() throws Exception {
     Consumer<List<String>> chore = context.getBean("chore", Consumer.class);
     var runs = new CopyOnWriteArrayList<String>();
     Applications.await(

@@ -121,7 +121,7 @@ class ConfigImportTest {
   static class Rebinding extends Refreshing {}
 
   @Test
-  void shouldKeepAnInvalidChangeFromAllBeansAndTheNextStart() throws Exception {
+  void shouldNotApplyAnInvalidChangeToBeansEvenAfterARestart() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
       writer.edit().put("greeting", "hello").put("mail.port", 25).commit();

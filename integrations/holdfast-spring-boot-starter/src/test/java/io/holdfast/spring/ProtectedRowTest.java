@@ -193,7 +193,7 @@ class ProtectedRowTest {
   }
 
   @Test
-  void shouldAdmitReadersButNoWriterBesideAReader() throws Exception {
+  void shouldAdmitConcurrentReadersButNoWriterDuringARead() throws Exception {
     Hold reader =
         locks.readWriteLock("shared").readLock().acquireAsync(Duration.ofMinutes(1)).get();
     bank.read();

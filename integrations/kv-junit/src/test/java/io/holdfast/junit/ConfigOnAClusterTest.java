@@ -37,7 +37,7 @@ class ConfigOnAClusterTest {
   }
 
   @Test
-  void shouldFollowEveryChangeWhileTheLeaderGoes(HoldfastCluster cluster) throws Exception {
+  void shouldDeliverEveryChangeAcrossALeaderFailover(HoldfastCluster cluster) throws Exception {
     KeyValueStore store = cluster.store();
     var writer = ConfigWriter.on(store.createBucket(BucketConfig.of("settings")));
     try (var view = ConfigView.on(store, "settings", options -> options.instance("web-1"))) {

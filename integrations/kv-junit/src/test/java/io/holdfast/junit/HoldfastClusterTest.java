@@ -19,7 +19,7 @@ class HoldfastClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   @Test
-  void shouldServeWithoutItsLeaderAndTakeItBack(HoldfastCluster cluster) throws Exception {
+  void shouldKeepServingWhenTheLeaderStopsAndLetItRejoin(HoldfastCluster cluster) throws Exception {
     Bucket settings = cluster.store().createBucket(BucketConfig.of("settings"));
     settings.put("colour", "green");
 
@@ -37,7 +37,7 @@ class HoldfastClusterTest {
   }
 
   @Test
-  void shouldElectAnotherWhenItsLeaderIsKilledAndTakeItBack(HoldfastCluster cluster)
+  void shouldElectANewLeaderAfterAKillAndLetTheOldOneRejoin(HoldfastCluster cluster)
       throws Exception {
     Bucket settings = cluster.store().createBucket(BucketConfig.of("settings"));
     settings.put("colour", "green");

@@ -26,7 +26,7 @@ class HoldfastProcessTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 
   @Test
-  void shouldStallWhileAnotherTakesOverAndKeepsTheLock(
+  void shouldLoseALockToAnotherProcessWhilePaused(
       HoldfastProcess a, HoldfastProcess b, HoldfastTime time) throws Exception {
     var first = a.locks().mutex("a").acquire(LONG);
     a.pause();
@@ -44,7 +44,7 @@ class HoldfastProcessTest {
   }
 
   @Test
-  void shouldGoOnWhileTheTestsOwnProcessIsPaused(
+  void shouldKeepItsLockWhileTheTestProcessIsPaused(
       Locks locks, HoldfastProcess other, HoldfastTime time) throws Exception {
     try (var others = other.locks().mutex("a").acquire(LONG)) {
       var own = locks.mutex("b").acquire(LONG);
@@ -95,7 +95,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldNeverArrive() throws Exception {
+    void shouldDropTheNextWrite() throws Exception {
       process.dropNextWrite("settings");
 
       assertThrows(IndeterminateException.class, () -> settings.put("colour", "green"));
@@ -105,7 +105,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldHappenWithoutAnAnswer() throws Exception {
+    void shouldApplyAWriteButDropItsReply() throws Exception {
       process.dropNextAnswer("settings");
 
       assertThrows(IndeterminateException.class, () -> settings.put("colour", "green"));
@@ -113,7 +113,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldHappenLateThoughTheProcessStandsStill(HoldfastTime time) throws Exception {
+    void shouldApplyADelayedWriteWhileTheProcessIsPaused(HoldfastTime time) throws Exception {
       process.delayNextWrite("settings", Duration.ofMinutes(1));
 
       assertThrows(IndeterminateException.class, () -> settings.put("colour", "green"));
@@ -126,7 +126,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldHappenOnceThoughTheyArriveTwice(HoldfastTime time) throws Exception {
+    void shouldApplyADuplicatedWriteOnlyOnce(HoldfastTime time) throws Exception {
       process.duplicateNextWrite("settings", Duration.ofMinutes(1));
 
       long first = settings.put("colour", "green");
@@ -138,7 +138,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldBeThoseOfOneBucketOneAfterAnother() throws Exception {
+    void shouldInjectFaultsInOrderAndOnlyIntoTheNamedBucket() throws Exception {
       Bucket other = process.store().createBucket(BucketConfig.of("other"));
       process.dropNextWrite("settings");
       process.dropNextAnswer("settings");
@@ -151,7 +151,7 @@ class HoldfastProcessTest {
     }
 
     @Test
-    void shouldNotKeepALockFromItsHolder() throws Exception {
+    void shouldAcquireALockDespiteADroppedWriteAndReply() throws Exception {
       process.locks().mutex("a").acquire(LONG).close();
       process.dropNextWrite("locks");
       process.dropNextAnswer("locks");

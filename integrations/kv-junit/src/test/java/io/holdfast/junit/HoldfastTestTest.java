@@ -42,7 +42,7 @@ class HoldfastTestTest {
     }
 
     @RepeatedTest(20)
-    void shouldHaveItsOwn(KeyValueStore store, Locks locks) throws Exception {
+    void shouldReceiveItsOwnStore(KeyValueStore store, Locks locks) throws Exception {
       assertSame(own, store);
       assertEquals("green", store.bucket("settings").get("colour").orElseThrow().value().utf8());
       try (var held = locks.mutex("door").tryAcquire().orElseThrow()) {
@@ -54,7 +54,7 @@ class HoldfastTestTest {
     @Nested
     class Inside {
       @Test
-      void shouldHaveItsOwn(KeyValueStore store) throws Exception {
+      void shouldReceiveItsOwnStore(KeyValueStore store) throws Exception {
         assertSame(own, store);
         assertEquals(1, store.buckets().size());
       }
@@ -67,7 +67,7 @@ class HoldfastTestTest {
   }
 
   @Test
-  void shouldNotMixStoresOfTestsThatRunSideBySide() {
+  void shouldIsolateTheStoresOfParallelTests() {
     Ran.sideBySide(Fresh.class).shouldHavePassed(21);
   }
 
@@ -79,21 +79,21 @@ class HoldfastTestTest {
     }
 
     @RepeatedTest(2)
-    void shouldFindWhatWasPrepared(KeyValueStore store) throws Exception {
+    void shouldSeeDataWrittenBeforeAllTests(KeyValueStore store) throws Exception {
       assertEquals(1, store.bucket("settings").keys().items().size());
     }
 
     @Nested
     class Inside {
       @Test
-      void shouldFindIt(KeyValueStore store) throws Exception {
+      void shouldSeeTheSharedDataInANestedTest(KeyValueStore store) throws Exception {
         assertEquals(1, store.bucket("settings").keys().items().size());
       }
     }
   }
 
   @Test
-  void shouldShareWhatIsAskedForBeforeAllTests() {
+  void shouldShareAStoreInjectedIntoBeforeAll() {
     Ran.of(Shared.class).shouldHavePassed(3);
   }
 
@@ -108,7 +108,7 @@ class HoldfastTestTest {
     }
 
     @RepeatedTest(2)
-    void shouldHaveWhatTheConstructorHas(KeyValueStore store) {
+    void shouldReceiveTheSameStoreAsTheConstructor(KeyValueStore store) {
       assertSame(shared, store);
     }
   }
@@ -117,13 +117,13 @@ class HoldfastTestTest {
   @TestInstance(Lifecycle.PER_CLASS)
   static class OneInstanceWithNothingShared {
     @RepeatedTest(2)
-    void shouldHaveItsOwn(KeyValueStore store) throws Exception {
+    void shouldReceiveItsOwnStore(KeyValueStore store) throws Exception {
       useFirst(store);
     }
   }
 
   @Test
-  void shouldShareWithinOneInstanceWhatItsConstructorAsksFor() {
+  void shouldShareAConstructorInjectedStoreWithinOneTestInstance() {
     Ran.of(OneInstance.class).shouldHavePassed(2);
     Ran.of(OneInstanceWithNothingShared.class).shouldHavePassed(2);
   }
@@ -131,11 +131,11 @@ class HoldfastTestTest {
   @HoldfastTest
   static class TwoStores {
     @Test
-    void shouldBeToldWhereTheLocksAre(Locks locks, HoldfastCluster cluster) {}
+    void shouldFailBecauseTheLocksStoreIsAmbiguous(Locks locks, HoldfastCluster cluster) {}
   }
 
   @Test
-  void shouldRefuseLocksThatAreNotWhereTheTestTakesThemToBe() {
+  void shouldRejectInjectedLocksThatDoNotUseTheClustersStore() {
     String failure = Ran.of(TwoStores.class).failure();
 
     assertTrue(failure.contains("use the cluster's store()"), failure);
@@ -167,7 +167,7 @@ class HoldfastTestTest {
   }
 
   @Test
-  void shouldLetPassALockThatWasReleasedAndRests() {
+  void shouldPassATestWhoseReleasedLockIsInItsMinimumHoldTime() {
     Ran.of(RestingLock.class).shouldHavePassed(1);
   }
 
@@ -179,13 +179,13 @@ class HoldfastTestTest {
     }
 
     @RepeatedTest(2)
-    void shouldFindItHeld(Locks locks) throws Exception {
+    void shouldSeeTheSharedLockAsHeld(Locks locks) throws Exception {
       assertTrue(locks.mutex("a").tryAcquire().isEmpty());
     }
   }
 
   @Test
-  void shouldLetPassALockThatAllTestsOfAClassShare() {
+  void shouldPassATestThatHoldsALockSharedByItsClass() {
     Ran.of(SharedLock.class).shouldHavePassed(2);
   }
 
@@ -201,7 +201,7 @@ class HoldfastTestTest {
   }
 
   @Test
-  void shouldLetPassALockThatMayBeKept() {
+  void shouldPassATestThatIsAllowedToKeepLocks() {
     Ran.of(KeptLock.class).shouldHavePassed(1);
   }
 
@@ -215,7 +215,7 @@ class HoldfastTestTest {
   }
 
   @Test
-  void shouldNotDistractFromAnotherFailure() {
+  void shouldReportOnlyTheOriginalFailureOfAFailedTest() {
     assertEquals("for another reason", Ran.of(Failed.class).failure());
   }
 }

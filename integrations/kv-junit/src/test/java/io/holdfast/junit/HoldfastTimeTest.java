@@ -25,7 +25,7 @@ class HoldfastTimeTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 
   @Test
-  void shouldKeepALockForAnHourThatPassesAtOnce(Locks locks, HoldfastTime time) throws Exception {
+  void shouldKeepALockWhenTimeAdvancesByAnHour(Locks locks, HoldfastTime time) throws Exception {
     try (var held = locks.mutex("a").acquire(LONG)) {
       time.advance(Duration.ofHours(1));
 
@@ -64,7 +64,7 @@ class HoldfastTimeTest {
   }
 
   @Test
-  void shouldPassByItself(KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
+  void shouldAdvanceAutomaticallySoThatAnAcquireTimesOut(KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
     try (var held = locks.mutex("a").acquire(LONG);
         var others = Locks.on(store, LocksOptions.on(time))) {
       var second = others.mutex("a");
@@ -76,7 +76,7 @@ class HoldfastTimeTest {
 
   /** As a program may that begins its work again when a lock is lost. */
   @Test
-  void shouldGoOnWhileAListenerWaitsForTime(Locks locks, HoldfastTime time) throws Exception {
+  void shouldAdvanceWhileAListenerBlocksOnATimer(Locks locks, HoldfastTime time) throws Exception {
     var lost = locks.mutex("a").acquire(LONG);
     var done = new CompletableFuture<Duration>();
     lost.onLost(

@@ -39,7 +39,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldBeNoLockOrOfficeInWhateverBucket() {
+  void shouldFailATestThatLeavesALockOrLeadershipInAnyBucket() {
     shouldFail(HeldInOtherBuckets.class, "collector in elections, invoice/4.2 in orders (");
   }
 
@@ -52,7 +52,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldMindOnlyLocks() {
+  void shouldIgnoreKeysThatAreNotLocks() {
     Ran.of(NotALock.class).shouldHavePassed(1);
   }
 
@@ -65,7 +65,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldBeNoLockOnAClusterEither() {
+  void shouldFailATestThatLeavesALockOnACluster() {
     shouldFail(HeldOnACluster.class, "still held: invoice/42 (");
   }
 
@@ -83,7 +83,7 @@ class LeftoversTest {
   static class KeptWatch extends OpenWatch {}
 
   @Test
-  void shouldBeNoWatch() {
+  void shouldFailATestThatLeavesAWatchOpen() {
     shouldFail(OpenWatch.class, "watches are still open: 1 (");
     Ran.of(KeptWatch.class).shouldHavePassed(1);
   }
@@ -100,7 +100,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldCloseWhatTheTestWasGiven() {
+  void shouldCloseInjectedResourcesAfterTheTest() {
     Ran.of(WaitingLocks.class).shouldHavePassed(1);
   }
 
@@ -125,7 +125,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldBeNoThreadWhereThatIsAskedFor() {
+  void shouldFailATestThatLeavesAThreadWhenThreadsAreChecked() {
     try {
       shouldFail(BusyThread.class, "these threads are still running: uploads (");
     } finally {
@@ -151,7 +151,7 @@ class LeftoversTest {
   }
 
   @Test
-  void shouldNotTakeThreadsThatEndForLeftOnes() {
+  void shouldNotReportTerminatingThreadsAsLeaked() {
     Ran.of(EndedThreads.class).shouldHavePassed(1);
   }
 }

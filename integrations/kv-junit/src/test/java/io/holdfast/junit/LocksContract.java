@@ -110,7 +110,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldLetOneInAtATimeWithTokensThatGrow() {
+  void shouldAdmitOneHolderAtATimeWithIncreasingTokens() {
     var inside = new AtomicInteger();
     var tokens = Collections.synchronizedList(new ArrayList<FencingToken>());
     var all = new ArrayList<CompletableFuture<?>>();
@@ -159,7 +159,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldTakeByATryOnlyWhatIsFree() throws Exception {
+  void shouldSucceedInTryAcquireOnlyIfTheLockIsFree() throws Exception {
     var held = alice.mutex(name).tryAcquire().orElseThrow();
 
     assertEquals(Optional.empty(), bob.mutex(name).tryAcquire());
@@ -170,7 +170,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldGiveUpAtTheTimeOutAndLeaveNothingBehind() throws Exception {
+  void shouldTimeOutAndLeaveTheQueue() throws Exception {
     var held = alice.mutex(name).acquire(LONG);
 
     assertThrows(LockTimeoutException.class, () -> bob.mutex(name).acquire(Duration.ofMillis(100)));
@@ -194,7 +194,7 @@ abstract class LocksContract {
 
   /** Its threads end, so that it renews nothing any more and gives nothing back. */
   @Test
-  void shouldPassOnTheLockOfOneThatIsGone() throws Exception {
+  void shouldHandOverTheLockOfADeadClient() throws Exception {
     var threads = ThreadScheduler.create("dead");
     var dead = Locks.on(store(), LocksOptions.on(threads).leaseTtl(TTL));
     var held = dead.mutex(name).acquire(LONG);
@@ -207,7 +207,7 @@ abstract class LocksContract {
 
   @Test
   @SuppressWarnings("LockNotBeforeTry") // to unlock is what this is about
-  void shouldLetItsThreadLockItAgain() throws Exception {
+  void shouldBeReentrantForTheOwningThread() throws Exception {
     var lock = alice.mutex(name).asLock();
     lock.lock();
     assertTrue(lock.tryLock());
@@ -220,7 +220,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldEndAHoldAtItsLongestTime() throws Exception {
+  void shouldEndAHoldAtItsMaximumHoldTime() throws Exception {
     var longest = Duration.ofMillis(50);
     var held = alice.mutex(name).atMost(longest).acquire(LONG);
 
@@ -230,7 +230,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldTellTheHolderWhoseLockIsTakenAway() throws Exception {
+  void shouldNotifyAnEvictedHolder() throws Exception {
     var held = alice.mutex(name).acquire(LONG);
     var holder = bob.status(name).holder().orElseThrow();
 
@@ -243,7 +243,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldShowWhoHoldsItAndWhoWaits() throws Exception {
+  void shouldReportTheHolderAndTheWaiters() throws Exception {
     var held = alice.mutex(name).withValue(Bytes.utf8("old")).acquire(LONG);
     var unused = queue(bob, 1);
     held.updateValue(Bytes.utf8("new"));
@@ -258,7 +258,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldTellWhyALockIsNotFree() throws Exception {
+  void shouldReportTheWaitChainOfALock() throws Exception {
     bob.mutex(name + "2").acquire(LONG);
     var worker = Executors.newSingleThreadExecutor();
     try {
@@ -297,7 +297,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldLetReadersInTogetherAndAWriterAlone() throws Exception {
+  void shouldAdmitConcurrentReadersOrASingleWriter() throws Exception {
     needsOwnedKeys();
     var first = alice.readWriteLock(name).readLock().acquire(LONG);
     var second = bob.readWriteLock(name).readLock().tryAcquire().orElseThrow();
@@ -315,7 +315,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldLetInAsManyAsThereArePermits() throws Exception {
+  void shouldAdmitAsManyHoldersAsPermits() throws Exception {
     needsOwnedKeys();
     var first = alice.semaphore(name, 2).acquire(LONG);
     assertTrue(bob.semaphore(name, 2).tryAcquire().isPresent());
@@ -342,7 +342,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldLetAllGoOnFromABarrierTogether() {
+  void shouldReleaseAllPartiesOfABarrierTogether() {
     needsOwnedKeys();
     for (int round = 0; round < 3; round++) {
       var waiting =

@@ -32,7 +32,7 @@ class LocksOverServersTest {
   private static final Duration TTL = Duration.ofSeconds(20);
 
   @Test
-  void shouldKeepAThousandLocksWhileTheLeaderGoes(HoldfastCluster cluster) throws Exception {
+  void shouldKeepAThousandLocksAcrossALeaderFailover(HoldfastCluster cluster) throws Exception {
     KeyValueStore store = cluster.store();
     try (var locks = Locks.on(store, options -> options.leaseTtl(TTL))) {
       List<CompletableFuture<MutexHandle>> held =
@@ -64,7 +64,7 @@ class LocksOverServersTest {
   }
 
   @Test
-  void shouldTellItsHolderAndBeTakenAgainWhenTheServerHasForgottenEverything() throws Exception {
+  void shouldReportALossAndReacquireAfterTheServerLosesAllData() throws Exception {
     var first = HoldfastNode.builder().memory().listen(0).start();
     int port = first.address().orElseThrow().getPort();
     try (var store =

@@ -29,7 +29,7 @@ class CurrentTokenTest {
   }
 
   @Test
-  void shouldGrowFromTaskToTask() {
+  void shouldIncreaseTheTokenWithEachTask() {
     run(fleet.instance(), "report", this::see);
     run(fleet.instance(), "report", this::see);
 
@@ -37,7 +37,7 @@ class CurrentTokenTest {
   }
 
   @Test
-  void shouldBeThatOfTheInnermostTask() {
+  void shouldReturnTheTokenOfTheInnermostTask() {
     var instance = fleet.instance();
 
     run(
@@ -54,7 +54,7 @@ class CurrentTokenTest {
   }
 
   @Test
-  void shouldStayTheSameWhenTheLockIsExtendedAndWhenItIsLost() {
+  void shouldKeepTheTokenWhenTheLockIsExtendedOrLost() {
     run(
         fleet.instance(),
         "report",
@@ -74,7 +74,7 @@ class CurrentTokenTest {
   }
 
   @Test
-  void shouldBeRefusedOutsideOfATask() {
+  void shouldThrowOutsideATask() {
     run(fleet.instance(), "report", this::see);
 
     var refusal = assertThrows(IllegalStateException.class, HoldfastLockProvider::currentToken);
@@ -85,7 +85,7 @@ class CurrentTokenTest {
 
   /** ShedLock has wrappers that unlock on threads of their own. */
   @Test
-  void shouldEndWithTheLockThoughAnotherThreadUnlocksIt() {
+  void shouldClearTheTokenWhenAnotherThreadUnlocks() {
     var lock =
         fleet
             .instance()

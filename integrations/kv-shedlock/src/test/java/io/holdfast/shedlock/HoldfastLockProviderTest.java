@@ -28,7 +28,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldLetOneTaskBeginUntilItIsUnlocked() {
+  void shouldBlockOtherTasksUntilTheLockIsUnlocked() {
     var lock = begun(alice, HOUR, NONE);
 
     assertFalse(bob.mayBegin());
@@ -60,14 +60,14 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldKeepLocksOfOtherNamesApart() {
+  void shouldKeepLocksWithDifferentNamesIndependent() {
     begun(alice, HOUR, NONE);
 
     assertTrue(bob.begin(Fleet.asked("report", HOUR, MINUTE)).isPresent());
   }
 
   @Test
-  void shouldEndALockAfterItsLongestTimeAndNotHeedALateUnlock() {
+  void shouldExpireAfterLockAtMostForAndIgnoreALateUnlock() {
     var late = begun(alice, MINUTE, NONE);
     fleet.time.advance(MINUTE.minus(SOON));
     assertFalse(bob.mayBegin());
@@ -83,7 +83,7 @@ class HoldfastLockProviderTest {
 
   /** The hold is in doubt at that moment, and the next renewal confirms it. */
   @Test
-  void shouldEndALockAfterItsLongestTimeThoughTheWallClockJumpsJustBefore() {
+  void shouldExpireAfterLockAtMostForDespiteAWallClockJump() {
     begun(alice, MINUTE, NONE);
     fleet.time.advance(MINUTE.minusMillis(1));
 
@@ -94,7 +94,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldNotHeedTheUnlockOfAProcessThatHungAndLostItsLock() {
+  void shouldIgnoreTheUnlockOfAPausedProcessThatLostItsLock() {
     var late = begun(alice, HOUR, NONE);
     alice.life.pause();
     fleet.time.advance(Fleet.LEASE_TTL.plus(SOON));
@@ -118,7 +118,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldBeFreeAtOnceWhenItsProcessEndsInOrder() {
+  void shouldReleaseImmediatelyWhenTheProviderCloses() {
     begun(alice, HOUR, NONE);
 
     alice.provider.close();
@@ -127,7 +127,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldStayTakenForItsShortestTimeThoughUnlockedAtOnce() {
+  void shouldStayLockedForLockAtLeastForAfterAnEarlyUnlock() {
     begun(alice, HOUR, MINUTE).unlock();
 
     fleet.time.advance(MINUTE.minusMillis(1));
@@ -140,7 +140,7 @@ class HoldfastLockProviderTest {
 
   /** Nobody has unlocked it, and the lease ends long before. */
   @Test
-  void shouldStayTakenForItsShortestTimeThoughTheProcessDiedBeforeItUnlocked() {
+  void shouldStayLockedForLockAtLeastForAfterTheProcessDies() {
     begun(alice, HOUR, MINUTE);
     alice.life.kill();
 
@@ -152,7 +152,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldStayTakenForItsShortestTimeThoughTheProcessEndsInOrder() {
+  void shouldStayLockedForLockAtLeastForAfterTheProviderCloses() {
     begun(alice, HOUR, MINUTE);
     alice.provider.close();
 
@@ -164,7 +164,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldNotAskAnybodysTimeOfDay() {
+  void shouldNotDependOnWallClocks() {
     alice.life.wallError(Duration.ofDays(2));
     bob.life.wallError(Duration.ofDays(-2));
     begun(alice, HOUR, MINUTE).unlock();
@@ -177,7 +177,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldCountBothTimesAnewWhenExtended() {
+  void shouldRestartTheMinimumAndMaximumHoldTimesOnExtend() {
     var first = begun(alice, MINUTE, NONE);
     fleet.time.advance(MINUTE.dividedBy(2));
 
@@ -192,7 +192,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldEndAnExtendedLockEarlierWhereThatIsAsked() {
+  void shouldAllowAnExtensionToShortenTheLock() {
     assertTrue(begun(alice, HOUR, MINUTE).extend(Duration.ofSeconds(5), NONE).isPresent());
 
     fleet.time.advance(Duration.ofSeconds(5).plus(SOON));
@@ -216,7 +216,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldRefuseToUseALockTwice() {
+  void shouldRejectReuseOfAnUnlockedOrExtendedLock() {
     var lock = begun(alice, HOUR, NONE);
     var extended = lock.extend(HOUR, NONE).orElseThrow();
 
@@ -230,7 +230,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldNotBeginWhileOtherCodeHoldsTheMutexOfThatName() throws InterruptedException {
+  void shouldNotStartATaskWhileAMutexOfTheSameNameIsHeld() throws InterruptedException {
     try (var locks = Locks.on(fleet.store, bob.options)) {
       var held = locks.mutex(Fleet.LOCK).tryAcquire().orElseThrow();
       assertFalse(alice.mayBegin());

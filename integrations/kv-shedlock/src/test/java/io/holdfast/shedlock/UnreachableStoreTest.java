@@ -50,7 +50,7 @@ class UnreachableStoreTest {
   }
 
   @Test
-  void shouldFailWhenTheStoreCannotBeAskedForAsLongAsALeaseLives() throws Exception {
+  void shouldFailWhenTheStoreIsUnreachableForALeaseTtl() throws Exception {
     var instance = fleet.instance(opening(0));
 
     var caller = new AtomicReference<Thread>();
@@ -82,7 +82,7 @@ class UnreachableStoreTest {
 
   /** It opens the bucket, or makes it, for the mutex, and then for the shortest time. */
   @Test
-  void shouldGiveTheLockBackWhenItCannotKeepTheShortestTime() {
+  void shouldReleaseTheLockIfTheMinimumHoldTimeCannotBeStored() {
     var instance = fleet.instance(opening(2));
 
     assertThrows(LockException.class, () -> instance.begin(MINUTE, MINUTE));

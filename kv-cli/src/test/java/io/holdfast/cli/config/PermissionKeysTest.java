@@ -30,7 +30,7 @@ class PermissionKeysTest {
   }
 
   @Test
-  void shouldGiveTheRightsOfABucketInOneWord() throws IOException {
+  void shouldExpandReadAndWriteIntoBucketPermissions() throws IOException {
     Permissions user = of("buckets { settings: read, locks: write }");
 
     assertTrue(user.mayPublish("$JS.API.DIRECT.GET.KV_settings.$KV.settings.a"));
@@ -43,12 +43,12 @@ class PermissionKeysTest {
   }
 
   @Test
-  void shouldAllowEverythingToWhomNothingIsForbidden() throws IOException {
+  void shouldAllowEverythingWhenNoPermissionsAreSet() throws IOException {
     assertEquals(Permissions.ALL, of(""));
   }
 
   @Test
-  void shouldLeaveOpenTheSideThatIsNotNamed() throws IOException {
+  void shouldAllowAllSubscriptionsWhenOnlyPublishIsRestricted() throws IOException {
     Permissions user = of("permissions { publish: [a, 'b.>'] }");
 
     assertTrue(user.mayPublish("b.c") && user.maySubscribe("anything"));
@@ -56,7 +56,7 @@ class PermissionKeysTest {
   }
 
   @Test
-  void shouldCloseTheSideThatIsNotNamedBesideBuckets() throws IOException {
+  void shouldDenyUnlistedSubjectsWhenBucketsAreListed() throws IOException {
     Permissions user = of("permissions { subscribe: news }, buckets { b: read }");
 
     assertTrue(user.maySubscribe("news"));
@@ -65,7 +65,7 @@ class PermissionKeysTest {
   }
 
   @Test
-  void shouldAllowTheRestToWhomSomethingIsDenied() throws IOException {
+  void shouldAllowAllOtherSubjectsWhenOnlyDenyIsSet() throws IOException {
     Permissions user = of("permissions { publish { deny: 'secret.>' } }");
 
     assertTrue(user.mayPublish("open"));

@@ -40,7 +40,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldReadWhatNatsOperatorsWrite() throws IOException {
+  void shouldParseNatsServerConfigSyntax() throws IOException {
     ServerConfig config =
         read(
             """
@@ -111,7 +111,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldReadJsonToo() throws IOException {
+  void shouldParseAJsonConfig() throws IOException {
     ServerConfig config =
         read("{\"port\": 4333,\n \"authorization\": {\"token\": \"s3\\u0063\"}}\n");
 
@@ -120,7 +120,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldSayNothingWhereTheFileSaysNothing() throws IOException {
+  void shouldLeaveAllSettingsUnsetForAnEmptyFile() throws IOException {
     ServerConfig config = read("\n# only a comment");
 
     assertEquals(ServerConfig.NONE.settings(), config.settings());
@@ -141,7 +141,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldWarnOfASecretInClearThatEverybodyCanRead() throws IOException {
+  void shouldWarnOfAPlaintextSecretInAWorldReadableFile() throws IOException {
     String clear = "authorization { user: a, password: hunter2 }";
     Path file = Files.writeString(folder.resolve("h.conf"), clear);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -211,7 +211,7 @@ class ServerConfigTest {
         "tls { cert_file: c, key_file: k, ca_file: a, verify_and_map: true } | 'tls.verify_and_map' needs users",
         "include h.conf | includes are nested more than 16 deep",
       })
-  void shouldNameFileLineAndKeyOfWhatIsWrong(String text, String wrong) {
+  void shouldReportTheFileLineAndKeyOfAnError(String text, String wrong) {
     var refused = assertThrows(InvalidArgumentException.class, () -> read(text.replace('~', '\n')));
 
     String said = String.valueOf(refused.getMessage()).replace(folder + "/", "");
@@ -232,14 +232,14 @@ class ServerConfigTest {
         "jetstream { key: hunter2 }",
       })
   @Tag("G43")
-  void shouldNotRepeatASecret(String text) {
+  void shouldNotIncludeASecretInAnErrorMessage(String text) {
     var refused = assertThrows(InvalidArgumentException.class, () -> read(text));
 
     assertFalse(String.valueOf(refused.getMessage()).contains("hunter2"), refused.getMessage());
   }
 
   @Test
-  void shouldTellAFileThatCannotBeReadFromOneThatIsWrong() throws IOException {
+  void shouldDistinguishAnUnreadableFileFromAnInvalidOne() throws IOException {
     assertThrows(NoSuchFileException.class, () -> ServerConfig.read(folder.resolve("none.conf")));
     assertThrows(NoSuchFileException.class, () -> read("include none.conf"));
     Files.write(folder.resolve("bytes.conf"), new byte[] {(byte) 0xc3, 0x28});
@@ -248,7 +248,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldTakeAHashWithoutQuotes() throws IOException {
+  void shouldAcceptAnUnquotedPasswordHash() throws IOException {
     assertTrue(read("authorization { user: a, password: " + HASH + " }").access().requireLogin());
   }
 

@@ -60,7 +60,7 @@ class DemoWorkerTest {
   }
 
   @Test
-  void shouldHearThatAWorkerHasEndedThoughItsOutputBrokeOff() {
+  void shouldReportAWorkersExitEvenIfReadingItsOutputFails() {
     BlockingQueue<DemoEvent> events = new LinkedBlockingQueue<>();
     var worker = new DemoWorker("worker-1", 10, events);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChildProcessTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldKillAWorkerThatItsSignalOrphaned(boolean secondCaller, @TempDir Path folder)
+  void shouldKillADescendantOrphanedByTheTerminationSignal(boolean secondCaller, @TempDir Path folder)
       throws Exception {
     Path pid = Files.createFile(folder.resolve("pid"));
     Path script =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ShutdownHookTest {
   @Test
-  void shouldEndInSilenceWhenEverythingIsClosedAlready() {
+  void shouldNotThrowWhenEverythingIsAlreadyClosed() {
     var scheduler = ThreadScheduler.create("shutdown-hook-test");
     var store = InMemoryStore.open(scheduler);
     var locks = Locks.on(store, LocksOptions.on(scheduler));
@@ -41,7 +41,7 @@ class ShutdownHookTest {
   }
 
   @Test
-  void shouldEndACommandThatIsBeingStartedBeforeTheLockIsGivenBack() throws Exception {
+  void shouldStopAStartingCommandBeforeReleasingTheLock() throws Exception {
     try (var scheduler = ThreadScheduler.create("shutdown-hook-test");
         var store = InMemoryStore.open(scheduler)) {
       var locks = Locks.on(store, LocksOptions.on(scheduler));

@@ -27,7 +27,7 @@ class EntryPrinterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void shouldSayWhetherAnybodyReads(boolean json) throws Exception {
+  void shouldReturnFalseWhenTheOutputPipeIsClosed(boolean json) throws Exception {
     Entry entry = entry();
 
     assertTrue(new EntryPrinter(new PrintWriter(new StringWriter()), json, false).entry(entry));
@@ -38,7 +38,7 @@ class EntryPrinterTest {
   }
 
   @Test
-  void shouldShowATerminalNoControlCharacters() throws Exception {
+  void shouldEscapeControlCharactersOnlyOnATerminal() throws Exception {
     var shown = new StringWriter();
     new EntryPrinter(new PrintWriter(shown), false, true).entry(entry());
     assertTrue(shown.toString().endsWith(" = va\\u001b]0;title\\u0007lue\\n\n"), shown::toString);

@@ -29,7 +29,7 @@ class HolderFormatTest {
   }
 
   @Test
-  void shouldNameAHolderOnlyWhereSomebodyHoldsTheLock() {
+  void shouldDescribeHeldReleasedAndForeignLocksDifferently() {
     assertEquals(
         "alice on pod-3 holds it with fencing token "
             + new FencingToken(1, 7)

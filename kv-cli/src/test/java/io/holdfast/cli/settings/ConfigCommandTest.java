@@ -51,7 +51,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldImportAFileAsOneChangeAndLeaveAloneWhatIsSo() throws Exception {
+  void shouldImportAFileAsOneChangeAndSkipUnchangedValues() throws Exception {
     String yaml = file("app.yaml", "mail:\n  host: a\n  port: 25\n");
 
     assertEquals(
@@ -62,7 +62,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldDeleteWhatAFileDoesNotHaveOnlyUnderItsPrefix() throws Exception {
+  void shouldDeleteKeysMissingFromTheFileOnlyUnderItsPrefix() throws Exception {
     config.done("set", "app", "mail.host=a", "mail.old=b", "mailer=c");
     String json = file("mail.json", "{\"host\": \"a\", \"port\": 25}");
 
@@ -94,7 +94,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldHideSecretsWhereTheyAreNotAskedFor() {
+  void shouldHideSecretsInDiffsUnlessRequested() {
     assertEquals(
         "+ db.password = (hidden)\n+ token.lifetime = 5s\nat revision 2\n",
         config.done("set", "app", "db.password=s3cret", "token.lifetime=5s"));
@@ -103,7 +103,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldShowWhatEachInstanceRunsAndRefuses() throws Exception {
+  void shouldShowTheRevisionAndRejectedValuesOfEachInstance() throws Exception {
     config.done("set", "app", "port=25");
     assertEquals("revision 1: 0 of 0 instances up to date\n", config.done("status", "app"));
 
@@ -121,7 +121,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldForgetAtOnceWhoIsClosedTogetherWithItsStore() throws Exception {
+  void shouldRemoveAnInstanceImmediatelyWhenItClosesWithItsStore() throws Exception {
     try (var store = RemoteStore.connect(RemoteOptions.to(config.url()).build());
         var view = ConfigView.on(store, "app", options -> options.instance("web-1"))) {
       view.ready(Duration.ofSeconds(20));
@@ -132,7 +132,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldShowAChangeToSomeInstancesFirst() throws Exception {
+  void shouldStageAChangeForSomeInstancesThenPromoteOrDropIt() throws Exception {
     config.done("set", "app", "port=25", "db.password=old");
     try (var view =
         ConfigView.on(
@@ -167,7 +167,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldNotPromoteWhatInstancesRefuse() throws Exception {
+  void shouldNotPromoteARejectedChangeUnlessForced() throws Exception {
     config.done("set", "app", "port=25");
     try (var view = ConfigView.on(config.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
@@ -188,7 +188,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldChangeNothingWhereSomethingIsWrong() throws Exception {
+  void shouldChangeNothingOnInvalidInput() throws Exception {
     config.done("set", "app", "a=1");
     config.store().bucket("app").put("bytes", Bytes.wrap(new byte[] {(byte) 0xff}));
 

@@ -141,7 +141,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void shouldNoteWhatItCannotDecide() {
+  void shouldWarnOfAnUnknownProfileAndAnAmbiguousValue() {
     assertEquals("{mode=0640}", read("a.yml", "mode: 0640".getBytes(UTF_8), "prdo"));
     assertEquals(2, notes.size());
     assertTrue(notes.get(0).contains("profile 'prdo'"), notes::toString);

@@ -55,7 +55,7 @@ class SettingsFormatTest {
 
   @ParameterizedTest
   @EnumSource(SettingsFormat.class)
-  void shouldReadWhatItWrote(SettingsFormat form) {
+  void shouldRoundTripRandomSettings(SettingsFormat form) {
     for (long seed = 0; seed < 300; seed++) {
       var random = new Random(seed);
       var settings = new TreeMap<String, String>();
@@ -79,7 +79,7 @@ class SettingsFormatTest {
   }
 
   @Test
-  void shouldReadSectionsAndListsAsTheyAreWritten() {
+  void shouldFlattenSectionsAndListsAndKeepValuesVerbatim() {
     assertEquals(
         Map.of("a.b", "1.10", "a.c", "x, no, 007", "d.e.f", "0x1f", "g", ""),
         read(SettingsFormat.YAML, "a: {b: 1.10, c: [x, no, 007]}\nd.e:\n  f: 0x1f\ng: []\n"));

@@ -34,7 +34,7 @@ class SizeConverterTest {
         "8589934592g",
         "17179869185g"
       })
-  void shouldRefuseWhatIsNoSize(String text) {
+  void shouldRejectAnInvalidSize(String text) {
     assertThrows(TypeConversionException.class, () -> converter.convert(text));
   }
 }

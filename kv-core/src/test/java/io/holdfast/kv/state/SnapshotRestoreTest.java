@@ -171,7 +171,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldDelayNothingForTheLeaseOfAMember() throws IOException {
+  void shouldNotDelayAnyBucketForAGroupMembersLease() throws IOException {
     lease("member", DAY, Purpose.MEMBER);
     restore();
 
@@ -198,7 +198,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldTakeAnEmptyLeaseWithoutAPurposeInTheDefaultBucketForAGrantedOne() throws IOException {
+  void shouldDelayTheDefaultBucketForAnEmptyLeaseWithoutAPurpose() throws IOException {
     state.apply(new Command.CreateBucket(BucketConfig.of("leases")));
     var lease = WriteOptions.DEFAULT.ttl(DAY).headers(Headers.of("Lease-Renewal", "0"));
     state.apply(Command.Write.of("leases", lease.put("lease.1", Bytes.EMPTY)));

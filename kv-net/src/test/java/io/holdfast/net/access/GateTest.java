@@ -120,7 +120,7 @@ class GateTest {
   }
 
   @Test
-  void shouldAdmitByAVerifiedCertificateAndByNothingElse() {
+  void shouldAdmitOnlyByCertificateInCertificateMode() {
     try (var byCertificate = new Gate(RULES.byCertificate())) {
       assertInstanceOf(
           Verdict.Admitted.class,
@@ -169,7 +169,7 @@ class GateTest {
   }
 
   @Test
-  void shouldForgetProvenPasswordsWithTheRules() {
+  void shouldForgetACachedPasswordWhenTheRulesChangeIt() {
     assertTrue(admits(password("hashed", "correct horse")));
     gate.rules(AccessRules.ofUsers(List.of(User.withPassword("hashed", "other", READER))));
 
@@ -229,7 +229,7 @@ class GateTest {
 
   @Test
   @Tag("G43")
-  void shouldShowNoSecretOfALogin() {
+  void shouldHideSecretsInToString() {
     String shown = login("me", "opensesame", "t0ken", "", "sig").toString();
 
     assertFalse(shown.contains("opensesame") || shown.contains("t0ken"), shown);

@@ -15,7 +15,7 @@ class LoginBackoffTest {
   private final LoginBackoff delays = new LoginBackoff(now::get);
 
   @Test
-  void shouldDoubleUpToASecondAndForget() {
+  void shouldDoubleTheDelayUpToASecondAndResetWhenIdle() {
     for (int i = 0; i < 3; i++) {
       assertEquals(Duration.ZERO, delays.recordFailure("a"));
     }

@@ -114,7 +114,7 @@ class LoginSharingTest {
   }
 
   @Test
-  void shouldPassOnOtherRequests() {
+  void shouldForwardUnrelatedRequestsUnchanged() {
     var a = new Node("a", 1);
 
     assertArrayEquals(new byte[] {1, 2}, a.sharing.send("a", new byte[] {1, 2}).join());

@@ -55,12 +55,12 @@ class NkeyTest {
         "udxu4rcsjnzoiqhznwxhxordprtgnjahahfrgzneejcpqtt2m7nlcnf4",
         SEED
       })
-  void shouldRefuseATextThatIsNoPublicKey(String text) {
+  void shouldRejectAnInvalidPublicKey(String text) {
     assertThrows(InvalidArgumentException.class, () -> new Nkey(text));
   }
 
   @Test
-  void shouldShowNothingOfASecretKey() {
+  void shouldHideTheSeedInErrorsAndToString() {
     var refused = assertThrows(InvalidArgumentException.class, () -> NkeySeed.of(SEED + "A"));
 
     assertFalse(String.valueOf(refused.getMessage()).contains(SEED), refused.getMessage());

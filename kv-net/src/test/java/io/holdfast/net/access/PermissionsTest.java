@@ -109,7 +109,7 @@ class PermissionsTest {
   }
 
   @Test
-  void shouldRefuseARuleThatIsNoSubject() {
+  void shouldRejectARuleWithAnInvalidSubject() {
     var refused =
         assertThrows(
             InvalidArgumentException.class, () -> new SubjectRules(List.of("a..b"), List.of()));

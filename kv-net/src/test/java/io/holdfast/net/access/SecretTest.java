@@ -72,7 +72,7 @@ class SecretTest {
   }
 
   @Test
-  void shouldHaveADecoyForEachCost() {
+  void shouldCreateADecoyHashWithTheGivenCost() {
     assertEquals(4, Secret.decoy(4).cost());
     assertFalse(Secret.decoy(4).matches("anything"));
   }

@@ -60,7 +60,7 @@ class AccountTest {
 
   @Test
   @Tag("W44")
-  void shouldClaimTheApiLevelOfLimitMarkers() throws IOException {
+  void shouldReportAnApiLevelThatSupportsLimitMarkers() throws IOException {
     assertTrue(wire.request("$JS.API.INFO").number("api.level") >= 1);
   }
 }

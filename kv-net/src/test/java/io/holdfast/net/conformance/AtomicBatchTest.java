@@ -106,7 +106,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldAnswerARepeatedBatchAsTheFirstTime() throws IOException {
+  void shouldAnswerADuplicateBatchWithItsOriginalSequence() throws IOException {
     JsonResponse first = second("Nats-Msg-Id: m").success();
     JsonResponse again = second("Nats-Msg-Id: m").success();
 

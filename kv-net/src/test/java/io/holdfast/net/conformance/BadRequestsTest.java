@@ -65,7 +65,7 @@ class BadRequestsTest {
         "not json"
       })
   @Tag("W38")
-  void shouldRefuseABodyThatIsNoJsonObject(String body) throws IOException {
+  void shouldRejectABodyThatIsNotAJsonObject(String body) throws IOException {
     for (String verb :
         List.of(
             "STREAM.CREATE.KV_B",
@@ -123,7 +123,7 @@ class BadRequestsTest {
         "'placement':'here'"
       })
   @Tag("W38")
-  void shouldRefuseAFieldOfAnotherType(String field) throws IOException {
+  void shouldRejectAFieldOfTheWrongType(String field) throws IOException {
     for (String verb : List.of("CREATE", "UPDATE")) {
       JsonResponse refused =
           wire.request("$JS.API.STREAM." + verb + ".KV_B", WireClient.bucketConfig("B", field));
@@ -156,7 +156,7 @@ class BadRequestsTest {
         "STREAM.INFO.KV_B; {'deleted_details':'yes'}"
       })
   @Tag("W38")
-  void shouldRefuseAnArgumentOfAnotherType(String verb, String body) throws IOException {
+  void shouldRejectAnArgumentOfTheWrongType(String verb, String body) throws IOException {
     JsonResponse refused = wire.request("$JS.API." + verb, body);
 
     assertEquals("400/10025", refused.errorCodes());
@@ -212,7 +212,7 @@ class BadRequestsTest {
   @ParameterizedTest
   @CsvSource({"0, ''", "1, ''", "2, ''", "3, 412/10185", "many, 412/10185", "-1, 412/10185"})
   @Tag("W40")
-  void shouldServeUpToItsApiLevel(String level, String error) throws IOException {
+  void shouldRejectARequiredApiLevelAboveItsOwn(String level, String error) throws IOException {
     String header = "Nats-Required-Api-Level: " + level;
 
     JsonResponse answer = wire.request("$JS.API.STREAM.INFO.KV_B", "", header);

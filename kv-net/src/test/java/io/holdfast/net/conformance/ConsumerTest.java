@@ -54,7 +54,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W110")
-  void shouldCreateByEachOfTheSubjects() throws Exception {
+  void shouldCreateAConsumerThroughEachApiSubject() throws Exception {
     put("a.b.c", "x", "a.q.c");
     wire.subscribe("_D", "7");
     String deliver = "'deliver_subject':'_D','filter_subject':'$KV.B.a.*.c'";

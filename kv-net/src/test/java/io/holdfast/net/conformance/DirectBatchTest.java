@@ -82,7 +82,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W77")
-  void shouldAnswerABatchInOrderCountDownAndEndWithEob() throws Exception {
+  void shouldReturnABatchInOrderWithPendingCountsAndAnEndMarker() throws Exception {
     put("a", "b", "a", "c");
 
     List<Received> all = batch("{\"batch\":3,\"seq\":2}");
@@ -117,7 +117,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W77")
-  void shouldStartABatchAtATime() throws Exception {
+  void shouldStartABatchAtTheGivenStartTime() throws Exception {
     put("a", "b", "c");
     Instant second = bucket.getRevision("b", 2).orElseThrow().created();
 
@@ -160,7 +160,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldAnswerTheNewestOfEachSubjectInOrderWithTheBoundInEob() throws Exception {
+  void shouldReturnTheLastMessageOfEachSubjectAndTheUpToSequence() throws Exception {
     put("a", "b", "a", "c", "other");
     bucket.delete("b");
 
@@ -244,7 +244,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldAnswerAPairOfKeysAsTheyWereAtOneRevision() throws Exception {
+  void shouldReadTwoKeysAtTheSameRevision() throws Exception {
     var done = new AtomicBoolean();
     var writer =
         new Thread(

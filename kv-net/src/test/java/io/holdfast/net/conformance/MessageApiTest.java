@@ -60,7 +60,7 @@ class MessageApiTest {
       })
   @Tag("W66")
   @Tag("W68")
-  void shouldFindTheMessage(String selector, int sequence) throws IOException {
+  void shouldFindAMessageByEachSelector(String selector, int sequence) throws IOException {
     JsonResponse found = wire.request(GET, "{" + selector + "}").success();
 
     assertEquals("stream_msg_get_response", found.type());

@@ -128,7 +128,7 @@ class PermissionTest {
         "ALL|a.service.of.somebody|",
       })
   @Tag("W29")
-  void shouldPermitEachRequestFromTheRightThatItNeeds(String least, String subject, String body)
+  void shouldPermitEachRequestOnlyWithTheRequiredBucketRight(String least, String subject, String body)
       throws IOException {
     String text = body == null ? "" : body.replace('\'', '"');
     boolean names = subject.contains("#");

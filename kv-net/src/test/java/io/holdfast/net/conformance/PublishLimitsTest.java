@@ -32,7 +32,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W93")
-  void shouldCountHeadersAndBodyAgainstTheLargestMessage() throws IOException {
+  void shouldCountHeadersAndBodyAgainstTheMaxMessageSize() throws IOException {
     wire.bucket("B", "'max_msg_size':40");
     String header = "A: b"; // 18 bytes with its block
 
@@ -101,7 +101,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W95")
-  void shouldRememberNoMessageIdOfARefusedPublish() throws IOException {
+  void shouldNotRememberTheMessageIdOfARejectedPublish() throws IOException {
     wire.bucket("B", "");
     String id = "Nats-Msg-Id: m";
 
@@ -114,7 +114,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W96")
-  void shouldAnswerADuplicateBeforeItsConditions() throws IOException {
+  void shouldDetectADuplicateBeforeCheckingItsConditions() throws IOException {
     wire.bucket("B", "");
     String[] create = {"Nats-Msg-Id: m", "Nats-Expected-Last-Subject-Sequence: 0"};
     wire.put("$KV.B.k", "v", create);

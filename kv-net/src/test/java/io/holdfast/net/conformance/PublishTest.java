@@ -47,7 +47,7 @@ class PublishTest {
 
   @Test
   @Tag("W82")
-  void shouldNumberAcrossSubjectsAndSkipRejectedWrites() throws IOException {
+  void shouldAssignSequencesAcrossSubjectsAndSkipRejectedWrites() throws IOException {
     assertEquals(1, wire.put("$KV.B.a", "v"));
     assertEquals(2, wire.put("$KV.B.b", "v"));
     assertEquals("400/10071", wire.publish("$KV.B.a", "v", EXPECTED + "9").errorCodes());
@@ -103,7 +103,7 @@ class PublishTest {
 
   @Test
   @Tag("W86")
-  void shouldTreatAMarkerAsAMessage() throws IOException {
+  void shouldCountAMarkerAsTheLastMessageOfItsSubject() throws IOException {
     wire.put("$KV.B.d", "", "KV-Operation: DEL");
     wire.put("$KV.B.p", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
 
@@ -132,7 +132,7 @@ class PublishTest {
 
   @Test
   @Tag("W89")
-  void shouldExpectASequenceOfAnotherSubject() throws IOException {
+  void shouldCheckTheExpectedSequenceOfAnotherSubject() throws IOException {
     String other = EXPECTED.replace(":", "-Subject: ");
     wire.put("$KV.B.a.x", "v");
     wire.put("$KV.B.a.y", "v");
@@ -150,7 +150,7 @@ class PublishTest {
 
   @Test
   @Tag("W90")
-  void shouldKeepExactlyTheNewestOfEachKey() throws IOException {
+  void shouldTrimEachKeyToItsHistoryLimit() throws IOException {
     for (int i = 1; i <= 10; i++) {
       wire.put("$KV.B.k", "v" + i);
       wire.put("$KV.B.other", "v" + i);
@@ -186,7 +186,7 @@ class PublishTest {
 
   @Test
   @Tag("W92")
-  void shouldRefuseARollUpWhereNoneIsAllowed() throws IOException {
+  void shouldRejectADisallowedOrInvalidRollUp() throws IOException {
     wire.bucket("N", "'allow_rollup_hdrs':false");
     wire.put("$KV.N.k", "v");
 
@@ -215,7 +215,7 @@ class PublishTest {
 
   @Test
   @Tag("W81")
-  void shouldRefuseAMarkerWithAValueRatherThanLoseTheValue() throws IOException {
+  void shouldRejectADeleteMarkerWithABody() throws IOException {
     JsonResponse refused = wire.publish("$KV.B.k", "precious", "KV-Operation: DEL");
 
     assertEquals("400/10003", refused.errorCodes());
@@ -225,7 +225,7 @@ class PublishTest {
 
   @Test
   @Tag("W81")
-  void shouldRefuseAKeyThatNoFilterCanName() throws IOException {
+  void shouldRejectAKeyWithAWildcardOrEmptyToken() throws IOException {
     for (String key : new String[] {"*", "a.*", ">", "a.>", "*.b"}) {
       assertEquals("400/10003", wire.publish("$KV.B." + key, "v").errorCodes(), key);
     }

@@ -115,7 +115,7 @@ class PublishTtlTest {
   @ParameterizedTest
   @ValueSource(strings = {"10s", "10", "never"})
   @Tag("W100")
-  void shouldRefuseATimeToLiveWhereNoneIsAllowed(String ttl) throws IOException {
+  void shouldRejectATtlWhenPerMessageTtlsAreDisabled(String ttl) throws IOException {
     wire.bucket("B", "");
 
     JsonResponse refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
@@ -231,7 +231,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W106")
-  void shouldExpireEveryKeyByTheAgeOfTheBucket() throws IOException {
+  void shouldExpireEveryKeyAfterTheBucketsMaxAge() throws IOException {
     wire.bucket("B", "'max_age':10000000000,'max_msgs_per_subject':5");
     wire.put("$KV.B.a", "1");
     wire.put("$KV.B.a", "2");

@@ -113,7 +113,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldSendEveryWriteInOrderHoweverFastTheyCome() throws IOException {
+  void shouldRepublishABurstOfWritesInOrder() throws IOException {
     wire.bucket("B", "'republish':{'dest':'out.>'}");
     WireClient other = WireClient.to(served).subscribe("out.>", "o");
     other.delivered(); // The server has the subscription now.

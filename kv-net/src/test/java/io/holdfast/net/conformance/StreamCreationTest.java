@@ -117,7 +117,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W47")
-  void shouldTreatTheDefaultDuplicateWindowOfAShortAgeAsAbsent() throws IOException {
+  void shouldAcceptAnExplicitDuplicateWindowEqualToTheDefault() throws IOException {
     wire.bucket("B", "'max_age':30000000000");
 
     JsonResponse again = wire.bucket("B", "'max_age':30000000000,'duplicate_window':30000000000");
@@ -127,7 +127,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W47")
-  void shouldIgnoreTheOrderAndTheServersPartOfMetadata() throws IOException {
+  void shouldIgnoreMetadataOrderAndServerKeysOnRecreation() throws IOException {
     JsonResponse first = wire.bucket("B", "'metadata':{'a':'1','b':'2'}");
     JsonResponse again = wire.bucket("B", "'metadata':{'b':'2','_nats.req.level':'0','a':'1'}");
 
@@ -154,7 +154,7 @@ class StreamCreationTest {
         "'subject_delete_marker_ttl':5000000000"
       })
   @Tag("W48")
-  void shouldRefuseAnotherBucketUnderTheSameName(String other) throws IOException {
+  void shouldRejectADifferentConfigurationForAnExistingName(String other) throws IOException {
     JsonResponse before = wire.bucket("B", "");
 
     JsonResponse refused = wire.request(CREATE, config(other));
@@ -204,7 +204,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W49")
-  void shouldRefuseANameOtherThanTheSubjects() throws IOException {
+  void shouldRejectAStreamNameThatDiffersFromTheRequestSubject() throws IOException {
     JsonResponse refused = wire.request("$JS.API.STREAM.CREATE.KV_C", JAVA);
 
     assertEquals("400/10056 stream name in subject does not match request", refused.error());

@@ -149,7 +149,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W57")
-  void shouldListTheGaps() throws IOException {
+  void shouldListDeletedSequencesOnRequest() throws IOException {
     wire.bucket("B", "");
     for (String key : List.of("a", "b", "c", "b", "b", "d")) {
       wire.put("$KV.B." + key, "v");

@@ -32,7 +32,7 @@ class StreamListingTest {
 
   @Test
   @Tag("W62")
-  void shouldListNothingAsAnEmptyArray() throws IOException {
+  void shouldReturnAnEmptyArrayWhenThereAreNoStreams() throws IOException {
     for (String verb : List.of("NAMES", "LIST")) {
       JsonResponse none = wire.request("$JS.API.STREAM." + verb).success();
       assertEquals(List.of(), none.list("streams"), verb);
@@ -43,7 +43,7 @@ class StreamListingTest {
   @Test
   @Tag("W62")
   @Tag("W63")
-  void shouldListInOrderWithTheStateOfEach() throws IOException {
+  void shouldListStreamsInNameOrderWithTheirState() throws IOException {
     for (String bucket : List.of("b", "a", "c")) {
       wire.bucket(bucket, "");
     }
@@ -80,7 +80,7 @@ class StreamListingTest {
 
   @Test
   @Tag("W62")
-  void shouldServePageAfterPage() throws Exception {
+  void shouldPaginateLongListings() throws Exception {
     for (int i = 0; i < 1030; i++) {
       served.store().createBucket(BucketConfig.of("b%04d".formatted(i)));
     }
@@ -127,7 +127,7 @@ class StreamListingTest {
 
   @Test
   @Tag("W61")
-  void shouldExpectNothingInTheBodyOfADelete() throws IOException {
+  void shouldRejectADeleteRequestWithABody() throws IOException {
     wire.bucket("B", "");
 
     JsonResponse refused = wire.request("$JS.API.STREAM.DELETE.KV_B", "{'no':'way'}");

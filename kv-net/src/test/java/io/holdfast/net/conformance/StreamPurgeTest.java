@@ -86,7 +86,7 @@ class StreamPurgeTest {
 
   @Test
   @Tag("W65")
-  void shouldRefuseWherePurgesAreDenied() throws IOException {
+  void shouldRejectAPurgeWhenPurgesAreDenied() throws IOException {
     wire.bucket("D", "'deny_purge':true,'allow_rollup_hdrs':false");
 
     JsonResponse refused = wire.request("$JS.API.STREAM.PURGE.KV_D");
@@ -96,7 +96,7 @@ class StreamPurgeTest {
 
   @Test
   @Tag("W87")
-  void shouldLetAKeyBeCreatedAgain() throws IOException {
+  void shouldAllowRecreatingAPurgedKey() throws IOException {
     wire.request(PURGE, "{'filter':'$KV.B.a'}").success();
 
     assertEquals(7, wire.put("$KV.B.a", "v", "Nats-Expected-Last-Subject-Sequence: 0"));

@@ -71,7 +71,7 @@ class StreamUpdateTest {
 
   @Test
   @Tag("W58")
-  void shouldTrimAShorterHistoryAtOnce() throws IOException {
+  void shouldTrimImmediatelyWhenTheHistoryLimitIsLowered() throws IOException {
     wire.bucket("B", "'max_msgs_per_subject':5");
     for (int i = 0; i < 5; i++) {
       wire.put("$KV.B.k", "v" + i);
@@ -86,7 +86,7 @@ class StreamUpdateTest {
 
   @Test
   @Tag("W58")
-  void shouldExpireByAShorterAge() throws IOException {
+  void shouldExpireMessagesWhenTheMaxAgeIsLowered() throws IOException {
     wire.bucket("B", "");
     wire.put("$KV.B.k", "v");
     time.advance(Duration.ofSeconds(10));

@@ -246,7 +246,7 @@ class TlsTest {
 
   /** As between the two writes of a renewal: nobody could connect any more. */
   @Test
-  void shouldRefuseACertificateWithTheKeyOfAnother() {
+  void shouldRejectACertificateWithAMismatchedKey() {
     TlsOptions mixed = TlsOptions.of(authority.certificateOf("next"), authority.keyOf("server"));
     try (var served = served(options -> options)) {
       assertThrows(
@@ -281,7 +281,7 @@ class TlsTest {
 
   @Test
   @Tag("G41")
-  void shouldNotLoseItsUsersWhileItListensBeyondLoopback() {
+  void shouldRejectAReloadWithoutUsersWhileListeningBeyondLoopback() {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
     try (var served =
         ServerFixture.start(server -> server.host("0.0.0.0").tls(tls).access(users))) {

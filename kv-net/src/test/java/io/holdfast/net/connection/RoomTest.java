@@ -45,7 +45,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldKeepTheRestWaitingWhenTheRoomIsTaken() {
+  void shouldKeepOtherWaitersQueuedWhenTheFirstFillsTheBuffer() {
     room(false);
     connection.whenWritable(() -> takeTheRoom("one"));
     connection.whenWritable(() -> takeTheRoom("another"));

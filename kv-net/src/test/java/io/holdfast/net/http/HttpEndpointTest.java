@@ -151,7 +151,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldServeAHeadOfTheGreatestSizeAndRefuseALargerOne() throws IOException {
+  void shouldAcceptTheMaximumHeaderSizeAndRejectOneByteMore() throws IOException {
     assertStatus(200, ask(headOf(RequestHeadGuard.MAX_BYTES)));
     assertStatus(431, ask(headOf(RequestHeadGuard.MAX_BYTES + 1)));
   }
@@ -173,7 +173,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldAnswerAFailedPageWithoutItsSecrets() throws IOException {
+  void shouldReturn500WithoutTheExceptionMessage() throws IOException {
     String answer = ask("GET /fails HTTP/1.1\r\n\r\n");
 
     assertStatus(500, answer);

@@ -99,7 +99,7 @@ class JnatsKeyValueTest {
   @Test
   @Tag("W46")
   @Tag("W48")
-  void shouldAcceptTheSameBucketAgainAndRefuseAnotherHistory() throws Exception {
+  void shouldRecreateABucketOnlyWithIdenticalSettings() throws Exception {
     KeyValueConfiguration one = KeyValueConfiguration.builder("B").build();
     buckets.create(one);
 
@@ -312,7 +312,7 @@ class JnatsKeyValueTest {
 
   @Test
   @Tag("W106")
-  void shouldExpireByTheBucketsAge() throws Exception {
+  void shouldExpireKeysAfterTheBucketTtl() throws Exception {
     buckets.create(KeyValueConfiguration.builder("A").ttl(Duration.ofSeconds(1)).build());
     KeyValue kv = client.keyValue("A");
     kv.put("k", "v");

@@ -152,7 +152,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldKeepTheFirstRefusal(Replies treatment) throws InterruptedException {
+  void shouldRepeatTheOriginalRejectionOnRetry(Replies treatment) throws InterruptedException {
     bucket.put("k", "1");
     proxy.replies(treatment);
     CompletionStage<Long> create = bucket.createAsync("k", Bytes.utf8("2"), WriteOptions.DEFAULT);

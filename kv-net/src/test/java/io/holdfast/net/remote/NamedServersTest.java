@@ -66,7 +66,7 @@ class NamedServersTest {
   }
 
   @Test
-  void shouldConnectByNameAndRefuseACertificateOfAnother() throws Exception {
+  void shouldConnectByHostNameAndRejectAMismatchedCertificate() throws Exception {
     try (var served = serve("localhost");
         var other = serve("elsewhere");
         var store = RemoteStore.connect(options("localhost", served.port()))) {
@@ -125,7 +125,7 @@ class NamedServersTest {
 
   /** Nobody listens at the first address that the name has then. */
   @Test
-  void shouldFindAServerAgainThatHasMovedToAnotherAddressOfItsName() throws Exception {
+  void shouldReconnectWhenTheHostNameResolvesToANewAddress() throws Exception {
     try (var served = serve("elsewhere")) {
       lookUp("elsewhere.example", "127.0.0.1");
       try (var store = RemoteStore.connect(options("elsewhere.example", served.port()))) {

@@ -71,7 +71,7 @@ class PlainServerTest {
   }
 
   @Test
-  void shouldWriteOnConditions() throws InterruptedException {
+  void shouldSupportConditionalWrites() throws InterruptedException {
     long first = bucket.create("k", Bytes.utf8("1"));
     assertThrows(AlreadyExistsException.class, () -> bucket.create("k", Bytes.utf8("2")));
     long second = bucket.update("k", Bytes.utf8("2"), first);
@@ -145,7 +145,7 @@ class PlainServerTest {
   }
 
   @Test
-  void shouldWatch() throws InterruptedException {
+  void shouldWatchExistingEntriesAndUpdates() throws InterruptedException {
     bucket.put("a", "1");
     var heard = new RecordedWatch();
     try (var watch = bucket.watch(WatchOptions.all(), heard)) {

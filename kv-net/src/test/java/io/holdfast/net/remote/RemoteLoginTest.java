@@ -99,7 +99,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldLogInByPasswordAndByKeyAndBeRefusedWithoutThem() throws Exception {
+  void shouldLogInByPasswordOrNkeyAndFailWithInvalidCredentials() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS))) {
       connect(served, "nats", client -> client.user("app", "s3cret"));
       connect(served, "nats", client -> client.nkey(folder.resolve("user.nk")));
@@ -202,7 +202,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldRefuseFilesWithoutAKeyWithoutShowingThem() throws IOException {
+  void shouldRejectInvalidKeyFilesWithoutRevealingTheirContent() throws IOException {
     Path wrong = Files.writeString(folder.resolve("wrong.nk"), "SUASECRETSECRET\n");
     for (Path file : List.of(folder.resolve("none.nk"), wrong, authority.certificate())) {
       var refused =
@@ -254,7 +254,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldRefuseACertificateOfAnotherName() {
+  void shouldRejectACertificateForAnotherHostName() {
     try (var served = ServerFixture.start(server -> server.tls(tls("elsewhere")))) {
       refuses(
           UnavailableException.class,
@@ -285,7 +285,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldBeginWithTheHandshakeWhereTheServerDoes() throws Exception {
+  void shouldConnectToAHandshakeFirstTlsServer() throws Exception {
     try (var served =
         ServerFixture.start(server -> server.tls(tls("server").start(Start.HANDSHAKE_FIRST)))) {
       connect(served, "tls", client -> client.tls(trusting().handshakeFirst()));

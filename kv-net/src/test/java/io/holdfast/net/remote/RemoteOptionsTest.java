@@ -19,7 +19,7 @@ class RemoteOptionsTest {
   private final RemoteOptions.Builder options = RemoteOptions.to("nats://127.0.0.1:4222");
 
   @Test
-  void shouldRefuseToRetryForLongerThanAnswersAreRemembered() {
+  void shouldRejectARequestTimeoutBeyondTheDeduplicationWindow() {
     Duration longest = Duration.ofSeconds(60);
 
     assertEquals(longest, options.requestTimeout(longest).build().requestTimeout());

@@ -277,7 +277,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldListThenFollow() throws InterruptedException {
+  void shouldDeliverExistingEntriesAndThenUpdates() throws InterruptedException {
     bucket.put("a", "1");
     bucket.put("b", "2");
     bucket.put("a", "3");
@@ -292,7 +292,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldAnswerAListenerThatWaitsForTheStore() throws Exception {
+  void shouldAllowBlockingStoreCallsInsideAListener() throws Exception {
     var read = new CompletableFuture<Long>();
     WatchListener reading =
         entry -> {

@@ -251,7 +251,7 @@ class WatchResumeTest {
 
   @Test
   @Tag("G24")
-  void shouldHoldUpOnlyTheSlowListener() throws InterruptedException {
+  void shouldNotDelayOtherWatchesBehindASlowListener() throws InterruptedException {
     var blocked = new CountDownLatch(1);
     WatchListener slow =
         (Entry entry) -> {

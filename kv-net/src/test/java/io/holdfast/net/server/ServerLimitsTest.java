@@ -51,7 +51,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("G41")
-  void shouldRefuseAHostThatOthersCanReach_G41() throws Exception {
+  void shouldRefuseANonLoopbackHostUnlessInsecure_G41() throws Exception {
     var refused =
         assertThrows(
             InvalidArgumentException.class,
@@ -155,7 +155,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldWarnAndServeClientsUntilTheyLeave_34() throws Exception {
+  void shouldAnnounceLameDuckModeAndServeClientsUntilTheyLeave_34() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient client = served.raw().connect();
       client.untilPong();

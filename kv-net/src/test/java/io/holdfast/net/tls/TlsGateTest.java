@@ -72,7 +72,7 @@ class TlsGateTest {
   }
 
   @Test
-  void shouldNotBufferUnlimitedInputMeanwhile() {
+  void shouldCloseOnExcessInputWhileTheHandshakeIsQueued() {
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[100_000]));
 
     assertFalse(channel.isOpen());

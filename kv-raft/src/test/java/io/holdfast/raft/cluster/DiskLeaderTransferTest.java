@@ -72,7 +72,7 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldPreferAFastDiskWhenLeavingAFullOne() {
+  void shouldPreferAFastDiskWhenTransferringFromAFullOne() {
     followers(DiskSpeed.FAST, DiskSpeed.SLOW);
 
     poll(3, POLLS);
@@ -81,7 +81,7 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldLeaveASlowDiskOnce() {
+  void shouldTransferLeadershipOnceWhenTheDiskIsSlow() {
     slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
 
     poll(3, POLLS);
@@ -100,7 +100,7 @@ class DiskLeaderTransferTest {
 
   @ParameterizedTest
   @CsvSource({"SLOW, SLOW", "FAST, SLOW", "MODERATE, MODERATE", "FAST, UNKNOWN"})
-  void shouldStayWithoutAMajorityOfFastDisks(DiskSpeed second, DiskSpeed third) {
+  void shouldStayLeaderWithoutAMajorityOfFastDisks(DiskSpeed second, DiskSpeed third) {
     slowLeader(second, third);
 
     poll(3, 100);

@@ -54,7 +54,7 @@ class RemovalCheckTest {
   }
 
   @Test
-  void shouldRemoveOneOfThreeThatVote() {
+  void shouldRemoveOneOfThreeVoters() {
     var removal = new RemovalCheck(status(5, 3, List.of()), "n2");
 
     assertEquals("n1, n3", removal.from(roster(3)).names());

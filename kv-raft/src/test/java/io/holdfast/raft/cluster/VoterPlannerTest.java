@@ -59,7 +59,7 @@ class VoterPlannerTest {
   }
 
   @Test
-  void shouldGoFromOneToThreeWithoutTwoInBetween() {
+  void shouldGrowFromOneVoterToThreeInOneStep() {
     assertEquals(members("1"), next("1", "1 2 3", members("2")));
     assertEquals(members("1 2 3"), next("1", "1 2 3", members("2 3")));
     assertEquals(members("1 2"), next("1", "1 2", members("2")));

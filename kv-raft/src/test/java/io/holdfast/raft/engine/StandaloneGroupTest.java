@@ -135,7 +135,7 @@ class StandaloneGroupTest {
   }
 
   @Test
-  void shouldNotWaitForTheThreadThatCloses() throws Exception {
+  void shouldNotBlockWhenClosedFromACommitCallback() throws Exception {
     var group = open(Runnable::run);
     long term = told.leading.get();
     var took = new CompletableFuture<Duration>();

@@ -79,7 +79,7 @@ class FrameFormatTest {
   }
 
   @Test
-  void shouldCutTextsThatAreTooLong() throws IOException {
+  void shouldTruncateAnOverlongRefusalReason() throws IOException {
     ByteBuf written = write(new LinkFrame.Refusal("x".repeat(70_000)));
 
     var read = (LinkFrame.Refusal) FrameFormat.read(written.skipBytes(FrameFormat.LENGTH_BYTES));

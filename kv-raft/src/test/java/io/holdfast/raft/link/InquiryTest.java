@@ -37,7 +37,7 @@ class InquiryTest {
   }
 
   @Test
-  void shouldAskAgainIfThePeerClosesTheConnection() throws Exception {
+  void shouldRetryIfThePeerClosesTheConnection() throws Exception {
     var answer = inquire();
     drop();
 

@@ -230,7 +230,7 @@ class LinkTlsTest {
 
   /** No peer would believe it either. */
   @Test
-  void shouldRefuseACertificateThatItsOwnAuthoritiesHaveNotSigned() {
+  void shouldRefuseToLoadACertificateNotSignedByTheConfiguredCa() {
     assertThrows(
         InvalidArgumentException.class,
         () ->

@@ -121,7 +121,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldEndARequestThatIsNotAnsweredInTime() throws Exception {
+  void shouldTimeOutAnUnansweredRequest() throws Exception {
     var one = link(ONE);
     link(TWO).serve((request, answer) -> {});
     connect(one, TWO);
@@ -421,7 +421,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldCloseOnlyTheConnectionThatSendsNoFrame() throws Exception {
+  void shouldCloseOnlyTheConnectionThatSendsAMalformedFrame() throws Exception {
     var one = link(ONE);
     one.serve((request, answer) -> answer.accept(voteOf(request)));
     var two = link(TWO);

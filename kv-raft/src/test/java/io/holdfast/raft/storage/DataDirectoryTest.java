@@ -47,7 +47,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldRememberItsIdentityAndThatItIsAMember() {
+  void shouldPersistItsIdentityAndMembership() {
     try (var directory = DataDirectory.open(root, IDENTITY)) {
       assertFalse(directory.member());
       assertEquals(Presence.MAY_BE_NEW, directory.scope(fault -> {}).presence());
@@ -61,7 +61,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldLeaveNothingInADirectoryThatItRefuses() throws Exception {
+  void shouldCreateNoFilesInARejectedDirectory() throws Exception {
     Files.createDirectory(root);
     Files.writeString(root.resolve("thesis.txt"), "years of work");
 

@@ -56,7 +56,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldNameFileAndPlaceOfOneFlippedBitInAnyFile() throws IOException {
+  void shouldReportTheFileAndOffsetOfAFlippedBit() throws IOException {
     RealNode.fill(root);
     var sound = RealNode.files(root);
     int flips = 0;
@@ -145,7 +145,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldRecogniseAnOlderVoteThatWasPutBack() throws IOException {
+  void shouldDetectAVoteFileReplacedByAnOlderCopy() throws IOException {
     RealNode.fill(root);
     var older = RealNode.files(root.resolve("vote"));
     try (var node = new RealNode(root)) {

@@ -85,7 +85,7 @@ class LogDamageTest {
 
   /** G11: the same loss is damage as soon as anything proves that the batch had been durable. */
   @Test
-  void shouldRefuseAMissingSectorOnceABatchFollows() {
+  void shouldRejectAMissingSectorBeforeALaterBatch() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     int first = end(disk);
@@ -98,7 +98,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldRefuseAMissingSectorOnceAMarkFollows() {
+  void shouldRejectAMissingSectorBeforeAMarkFrame() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     int first = end(disk);
@@ -204,7 +204,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldRefuseAnEmptyFolderOfAMember() {
+  void shouldRejectAnEmptyLogFolderOnAClusterMember() {
     var required = LogFixture.options(LogFixture.scope(disk).with(Presence.REQUIRED));
     assertThrows(DamagedFileException.class, () -> SegmentedLog.open(LogFixture.FOLDER, required));
     assertEquals(java.util.List.of(), disk.files());

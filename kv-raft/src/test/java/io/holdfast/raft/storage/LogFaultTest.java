@@ -134,7 +134,7 @@ class LogFaultTest {
   }
 
   @Test
-  void shouldSeeAFullDiskAheadOfNeed() {
+  void shouldDetectAFullDiskBeforeTheNextSegmentIsNeeded() {
     var log = LogFixture.open(disk);
     disk.capacity(LogFixture.SEGMENT_BYTES);
     assertThrows(DiskFullException.class, log::prepareSegment);

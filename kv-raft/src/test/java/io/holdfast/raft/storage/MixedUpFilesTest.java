@@ -29,7 +29,7 @@ class MixedUpFilesTest {
   }
 
   @Test
-  void shouldRefuseToStartWithoutAnyOfTheFiles() {
+  void shouldRefuseToStartIfAnyRequiredFileIsMissing() {
     for (var file : files()) {
       var without = disk.copy();
       without.lose(file);
@@ -82,7 +82,7 @@ class MixedUpFilesTest {
    * void; and the log position, which only proves less.
    */
   @Test
-  void shouldRefuseAnOlderCopyOrLoseNothing() {
+  void shouldRejectAnOlderCopyOfAFileUnlessItIsHarmless() {
     var now = state(disk.copy());
     var newest = LogFixture.newest(disk);
     int refused = 0;

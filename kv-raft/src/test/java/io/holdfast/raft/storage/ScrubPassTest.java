@@ -105,7 +105,7 @@ class ScrubPassTest {
 
   /** A stale copy passes its checksum, but says something else than what this node goes by. */
   @Test
-  void shouldFindAnOlderVotePutBack() {
+  void shouldDetectAVoteFileReplacedByAnOlderCopy() {
     try (var node = new Node(disk)) {
       var older = disk.bytes(voteFile);
       node.vote.write(new Vote(4, "node-1:0"));

@@ -81,7 +81,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldDeleteSegmentsThatHoldNothingOfTheLog() {
+  void shouldDeleteSegmentsBeforeTheTruncationPoint() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 90);
     int before = disk.files().size();
@@ -151,7 +151,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldMarkTheLastBatchWhenIdle() throws Exception {
+  void shouldWriteAMarkFrameAfterTheLastBatchWhenIdle() throws Exception {
     try (var log = real(LogOptions.in(StorageScope.standalone()).segmentBytes(64 << 10))) {
       log.append(LogFixture.batch(1, 1, 10));
       var file = folder.resolve(SegmentHeader.fileName(1));

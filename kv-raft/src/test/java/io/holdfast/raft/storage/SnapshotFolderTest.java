@@ -43,7 +43,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldFindOneFlippedBitInAnyByteAndAnyOtherLength() throws IOException {
+  void shouldDetectAnyFlippedBitOrWrongFileLength() throws IOException {
     commit(SnapshotFolder.open(FOLDER, scope), 7, 1000);
     var file = disk.files().get(0);
     var sound = disk.bytes(file);
@@ -166,7 +166,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldRefuseACopyThatIsDamagedAndKeepTheOldOne() throws IOException {
+  void shouldRejectADamagedCopyAndKeepTheOldSnapshot() throws IOException {
     var folder = SnapshotFolder.open(FOLDER, scope);
     commit(folder, 1, 10);
     var bytes = disk.bytes(disk.files().get(0));
@@ -190,7 +190,7 @@ class SnapshotFolderTest {
 
   /** G13: records that the log has dropped must be in a snapshot. */
   @Test
-  void shouldRefuseALogThatBeginsBehindTheSnapshot() throws IOException {
+  void shouldRejectAGapBetweenTheSnapshotAndTheLog() throws IOException {
     var folder = SnapshotFolder.open(FOLDER, scope);
     folder.requireCovers(1);
     assertThrows(DamagedFileException.class, () -> folder.requireCovers(2));
@@ -200,7 +200,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldKeepTheOldOneWhenTheDiskIsFull() throws IOException {
+  void shouldKeepTheOldSnapshotWhenTheDiskIsFull() throws IOException {
     var folder = SnapshotFolder.open(FOLDER, scope);
     commit(folder, 1, 10);
     disk.capacity(disk.used() + 50_000);
@@ -223,7 +223,7 @@ class SnapshotFolderTest {
 
   /** G12: damage between the check and the use is found before a byte of it is given out. */
   @Test
-  void shouldCheckAgainWhileStreaming() throws IOException {
+  void shouldDetectDamageWhileStreaming() throws IOException {
     var snapshot = commit(SnapshotFolder.open(FOLDER, scope), 1, 200_000);
     var file = disk.files().get(0);
     var sound = disk.bytes(file);

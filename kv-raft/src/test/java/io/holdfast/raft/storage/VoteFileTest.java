@@ -36,7 +36,7 @@ class VoteFileTest {
   }
 
   @Test
-  void shouldFindOneFlippedBitInAnyByteAndAnyOtherLength() {
+  void shouldDetectAnyFlippedBitOrWrongFileLength() {
     VoteFile.open(FOLDER, scope).write(new Vote(3, "n2"));
     var sound = disk.bytes(FILE);
     for (int at = 0; at < sound.length; at++) {
@@ -119,7 +119,7 @@ class VoteFileTest {
   }
 
   @Test
-  void shouldKeepTheVoteWhenOthersHaveTakenEvenTheReserve() {
+  void shouldKeepTheOldVoteWhenEvenTheReservedSpaceIsGone() {
     var file = VoteFile.open(FOLDER, scope);
     file.write(new Vote(1, "n1"));
     disk.capacity(disk.used() - 5000);

@@ -55,7 +55,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldFillTheNextBatchWhileOneIsMadeDurable() {
+  void shouldFillTheNextBatchWhileThePreviousOneCommits() {
     batcher.lead(1);
     submit("a", "b", "c");
     assertEquals(List.of(List.of("a")), keys());
@@ -105,7 +105,7 @@ class BatcherTest {
 
   @Test
   @Tag("G35")
-  void shouldRefuseBeyondTheBoundAndKeepALaneForRenewalsAndReleases() {
+  void shouldRejectExcessWritesButReserveRoomForRenewalsAndReleases() {
     batcher.lead(1);
     submit("a", "b", "c", "d");
 
@@ -225,7 +225,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldRefuseGrowthOnlyWhenTheLogHasNoRoomAhead() {
+  void shouldAcceptRenewalsButRejectPutsWhenTheDiskIsNearlyFull() {
     batcher.lead(1);
     roomToGrow = false;
 
@@ -354,7 +354,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldRefuseLimitsThatCouldFillTheQueueOfTheEngine() {
+  void shouldRejectLimitsThatCouldOverflowTheEngineQueue() {
     assertThrows(InvalidArgumentException.class, () -> new BatchLimits(1, 1, 65, 1, 1, 0, 0));
   }
 

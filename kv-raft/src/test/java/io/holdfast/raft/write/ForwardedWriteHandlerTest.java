@@ -130,7 +130,7 @@ class ForwardedWriteHandlerTest {
   }
 
   @Test
-  void shouldProposeNothingForATermItDoesNotLeadIn() {
+  void shouldRejectABatchForATermInWhichItIsNotLeader() {
     ask(2, 1, 1);
     ask(4, 1, 1);
     assertEquals(List.of(new Reply.NotLeader(), new Reply.NotLeader()), replies);

@@ -23,7 +23,7 @@ class SubmissionTest {
   private static final Operation DELETE = Operation.Delete.of("b");
 
   @Test
-  void shouldCountTheTextOfEveryCommand() {
+  void shouldIncludeTextFieldsInTheCommandSize() {
     String text = "x".repeat(10_000);
     Command create = new Command.CreateBucket(config(text));
     for (Command command :

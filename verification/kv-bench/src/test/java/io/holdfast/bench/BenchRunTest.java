@@ -44,7 +44,7 @@ class BenchRunTest {
   @TempDir Path directory;
 
   @Test
-  void shouldKeepTheFiguresOfTheOthersWhenOneServerDoesNotStart() throws Exception {
+  void shouldKeepOtherResultsWhenOneServerFailsToStart() throws Exception {
     RowReport row = measured(Workload.PUT, LONG_ROUND, SOUND, BROKEN, new Kind("another", true));
 
     assertEquals(List.of("sound", "broken", "another"), names(row));
@@ -59,7 +59,7 @@ class BenchRunTest {
   }
 
   @Test
-  void shouldKeepTheOthersStartsToo() throws Exception {
+  void shouldRecordAFailedStartAsAnErrorInTheStartWorkload() throws Exception {
     RowReport row = measured(Workload.START, SOUND, BROKEN);
 
     assertEquals(1, row.servers().get(1).errors());
@@ -67,7 +67,7 @@ class BenchRunTest {
   }
 
   @Test
-  void shouldLeaveNoGapInARowWhereAServerDoesNotWatch() throws Exception {
+  void shouldReportAnEmptyCellForAServerWithoutWatchSupport() throws Exception {
     RowReport row = measured(Workload.WATCH, SOUND, new Kind("another", true));
 
     assertEquals(List.of("sound", "another"), names(row), "every column has its cell");
@@ -76,7 +76,7 @@ class BenchRunTest {
   }
 
   @Test
-  void shouldFailAsAWholeWhenTheOnlyServerDoesNotStart() {
+  void shouldFailTheRunWhenTheOnlyServerFailsToStart() {
     var failure = assertThrows(IOException.class, () -> measured(Workload.PUT, BROKEN));
 
     assertEquals("no port is free", failure.getMessage());

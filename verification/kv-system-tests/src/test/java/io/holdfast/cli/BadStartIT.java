@@ -67,7 +67,7 @@ class BadStartIT {
   }
 
   @Test
-  void shouldRefuseADirectoryWithSomethingElseInIt() throws Exception {
+  void shouldRefuseADataDirectoryWithUnrelatedFiles() throws Exception {
     Files.createDirectory(directory.resolve("data"));
     Files.writeString(directory.resolve("data").resolve("thesis.txt"), "years of work");
 
@@ -80,7 +80,7 @@ class BadStartIT {
   }
 
   @Test
-  void shouldRefuseALogLevelThatThereIsNot() throws Exception {
+  void shouldRejectAnUnknownLogLevel() throws Exception {
     Ended ended = run(Map.of("HOLDFAST_LOG", "bogus"), "server", "--memory", "--port", "0");
 
     assertEquals(ExitCode.USAGE, ended.status(), ended.errors());
@@ -89,7 +89,7 @@ class BadStartIT {
   }
 
   @Test
-  void shouldRefuseAnEmptyNameOfAServerOrADirectory() throws Exception {
+  void shouldRejectAnEmptyUrlOrDataPath() throws Exception {
     Ended url = run(Map.of("HOLDFAST_URL", ""), "kv", "ls");
     Ended data = run(Map.of("HOLDFAST_DATA", ""), "server", "--port", "0");
 
@@ -125,7 +125,7 @@ class BadStartIT {
 
   /** 127.0.0.2 is an address of this machine to which a server on 127.0.0.1 does not listen. */
   @Test
-  void shouldListenOnOneLoopbackAddressUnlessToldOtherwise() throws Exception {
+  void shouldListenOnOneLoopbackAddressByDefault() throws Exception {
     try (var server = ServerProcess.start(directory.resolve("data"), 0);
         var client = new Socket()) {
       new Socket(InetAddress.getLoopbackAddress(), server.port()).close();
@@ -136,7 +136,7 @@ class BadStartIT {
   }
 
   @Test
-  void shouldSayThatNoServerIsThere() throws Exception {
+  void shouldReportAnUnreachableServer() throws Exception {
     int free;
     try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       free = probe.getLocalPort();

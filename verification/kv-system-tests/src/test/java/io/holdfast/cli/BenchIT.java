@@ -60,7 +60,7 @@ class BenchIT {
   }
 
   @Test
-  void shouldMeasureAServerThatRunsAndLeaveItAsItWas() throws Exception {
+  void shouldMeasureARunningServerAndLeaveNoBuckets() throws Exception {
     try (ServerProcess server = ServerProcess.start(directory.resolve("data"), 0)) {
       Ended ended = bench("put,lock", "--url", server.url(), "--callers", "2", "--keys", "10");
 
@@ -72,7 +72,7 @@ class BenchIT {
   }
 
   @Test
-  void shouldLeaveNothingWhenItIsInterrupted() throws Exception {
+  void shouldStopItsServerAndDeleteItsFilesOnSigterm() throws Exception {
     Process bench =
         new ProcessBuilder(
                 ServerProcess.command(
@@ -91,7 +91,7 @@ class BenchIT {
   }
 
   @Test
-  void shouldSayThatNoServerIsThere() throws Exception {
+  void shouldReportAnUnreachableServer() throws Exception {
     int free;
     try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       free = probe.getLocalPort();

@@ -220,7 +220,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldKeepALockOrReportItsLossAndGoOnObserving() {
+  void shouldKeepALockOrReportItsLossAndContinueObserving() {
     simulate(
         world -> {
           Locks locks = Locks.on(world.store, world.options);
@@ -295,7 +295,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldRejoinAndGoOnObservingAGroup() {
+  void shouldRejoinAndContinueObservingAGroup() {
     simulate(
         world -> {
           Group group = Leases.on(world.store, world.options).group("g");
@@ -360,7 +360,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldGoOnRunningJobs() {
+  void shouldContinueRunningJobs() {
     simulate(
         world -> {
           var runs = new AtomicInteger();

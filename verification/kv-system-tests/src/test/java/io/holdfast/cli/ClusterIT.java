@@ -45,7 +45,7 @@ class ClusterIT {
   }
 
   @Test
-  void shouldGoOnAfterAKilledNodeAndLoseNothingAcknowledged() throws Exception {
+  void shouldLoseNoAcknowledgedWriteWhenANodeIsKilled() throws Exception {
     cluster.awaitReady();
     var acknowledged = new TreeMap<String, Long>();
     Connection roaming = cluster.connect(1, 2, 3);
@@ -102,7 +102,7 @@ class ClusterIT {
 
   @Test
   @Tag("extended")
-  void shouldNotBeReadyNorServeInAMinority() throws Exception {
+  void shouldBeUnreadyAndRejectRequestsWithoutAQuorum() throws Exception {
     cluster.awaitPage(1, "/readyz", 200);
     Connection client = cluster.connect(1);
     put(ClusterProcesses.bucket(client, 1), new TreeMap<>(), 1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DemoIT {
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
-  void shouldHoldEveryCheck() throws Exception {
+  void shouldPassEveryCheckOfTheLockDemo() throws Exception {
     String shown = passes("demo", "--workers", "3", "--rounds", "60");
 
     assertTrue(shown.contains("✓ the count is 180"), shown);
@@ -45,7 +45,7 @@ class DemoIT {
   @Tag("G33")
   @Timeout(value = 120, unit = TimeUnit.SECONDS)
   @Tag("extended")
-  void shouldHoldEveryCheckOnAClusterWhoseLeaderIsKilledTwice() throws Exception {
+  void shouldPassEveryCheckOnAClusterWhoseLeaderIsKilledTwice() throws Exception {
     String shown = passes("demo", "--nodes", "3", "--workers", "3", "--rounds", "100");
 
     assertTrue(shown.contains("✓ the count is 300"), shown);
@@ -65,7 +65,7 @@ class DemoIT {
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
   @Tag("extended")
-  void shouldHoldEveryCheckOfLiveConfiguration() throws Exception {
+  void shouldPassEveryCheckOfTheConfigDemo() throws Exception {
     String shown = passes("demo", "--config");
 
     assertInOrder(
@@ -87,7 +87,7 @@ class DemoIT {
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
   @Tag("extended")
-  void shouldRunAJobOnceInAFleetWhoseLeaderIsKilled() throws Exception {
+  void shouldRunNoTickTwiceWhenTheSchedulerLeaderIsKilled() throws Exception {
     String shown = passes("demo", "--scheduler");
 
     assertInOrder(
@@ -122,7 +122,7 @@ class DemoIT {
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
   @Tag("extended")
-  void shouldLeaveNothingWhenItIsInterrupted(@TempDir Path temporary) throws Exception {
+  void shouldExitCleanlyAndDeleteTemporaryFilesOnSigterm(@TempDir Path temporary) throws Exception {
     var command = new ArrayList<>(ServerProcess.command("demo", "--rounds", "100000"));
     command.add(1, "-Djava.io.tmpdir=" + temporary);
     Process demo = new ProcessBuilder(command).redirectErrorStream(true).start();

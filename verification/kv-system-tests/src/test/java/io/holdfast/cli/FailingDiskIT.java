@@ -31,7 +31,7 @@ class FailingDiskIT {
   /** One sync fails, and the next one would succeed: nobody may try it. */
   @Test
   @Tag("G16")
-  void shouldEndAtTheFirstFailedSyncAndHaveEverythingAcknowledged() throws Exception {
+  void shouldExitOnTheFirstFailedSyncAndKeepAcknowledgedWrites() throws Exception {
     var puts = new AcknowledgedPuts(100);
     Path data = directory.resolve("data");
     try (var server = start(data, "fdatasync:error=EIO:when=" + FAILING_SYNC)) {
@@ -47,7 +47,7 @@ class FailingDiskIT {
 
   @Test
   @Tag("G17")
-  void shouldNameASyncThatDoesNotReturnAndEnd() throws Exception {
+  void shouldReportAHungSyncAndExit() throws Exception {
     var puts = new AcknowledgedPuts(100);
     Path data = directory.resolve("data");
     String hang = "fdatasync:delay_enter=4000000:when=" + FAILING_SYNC;

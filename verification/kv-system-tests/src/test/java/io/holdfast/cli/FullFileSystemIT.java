@@ -46,7 +46,7 @@ class FullFileSystemIT {
   }
 
   @Test
-  void shouldRefuseWritesWhileFullAndTakeThemAgainWithoutARestart() throws Exception {
+  void shouldRejectWritesWhileFullAndRecoverWithoutARestart() throws Exception {
     Path data = mounted.resolve("data");
     Path others = mounted.resolve("others");
     fill(others, 24 * MEBIBYTE);
@@ -73,7 +73,7 @@ class FullFileSystemIT {
 
   /** Others take the very last byte, and the server is killed and started again in that state. */
   @Test
-  void shouldServeReadsOnAFileSystemWithoutASingleByteLeft() throws Exception {
+  void shouldServeReadsOnACompletelyFullFileSystem() throws Exception {
     Path data = mounted.resolve("data");
     var puts = new AcknowledgedPuts(1000);
     try (var server = ServerProcess.start(data, 0)) {

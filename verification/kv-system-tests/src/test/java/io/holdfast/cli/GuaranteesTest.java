@@ -29,7 +29,7 @@ class GuaranteesTest {
   private final Path root = root();
 
   @Test
-  void shouldNameForEachGuaranteeTheTestsThatCiteItAndNoOthers() throws IOException {
+  void shouldListExactlyTheTaggedTestsForEachGuarantee() throws IOException {
     var promised = promised();
     var tagged = found(TAG, "test", "main");
     assertTrue(promised.size() > 20, "the table was not understood: " + promised.keySet());
@@ -41,7 +41,7 @@ class GuaranteesTest {
   }
 
   @Test
-  void shouldSayOfEachGuaranteeWhichDefectItsTestsWereSeenRedOnOrThatNoneWas() throws IOException {
+  void shouldFillInTheDefectColumnForEveryGuarantee() throws IOException {
     for (var line : table()) {
       var row = ROW.matcher(line);
       if (row.find()) {
@@ -51,7 +51,7 @@ class GuaranteesTest {
   }
 
   @Test
-  void shouldPromiseWhatTheSourcesCite() throws IOException {
+  void shouldListEveryGuaranteeCitedInTheSources() throws IOException {
     var cited = found(CITED, "main");
     assertTrue(cited.size() > 20, "the sources were not understood: " + cited.keySet());
     cited.keySet().removeAll(promised().keySet());

@@ -53,7 +53,7 @@ class LauncherIT {
   }
 
   @Test
-  void shouldArchiveClassesAnewWhenOnlyALibraryHasChanged() throws Exception {
+  void shouldRebuildTheClassArchiveWhenOnlyALibraryChanges() throws Exception {
     Path library = target.resolve("lib/some-1.0.jar");
     Files.writeString(library, "library");
     Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");
@@ -74,7 +74,7 @@ class LauncherIT {
   }
 
   @Test
-  void shouldNotCallAnInterruptedBuildAFailedOne() throws Exception {
+  void shouldNotReportAnInterruptedBuildAsFailed() throws Exception {
     script("jdk/bin/mvn", "echo building >>" + notes + "; exec sleep 300");
     Process launcher = launch();
     while (!Files.exists(notes) && launcher.isAlive()) {
@@ -96,7 +96,7 @@ class LauncherIT {
 
   /** The command needs no archive; it starts faster with one. */
   @Test
-  void shouldRunTheCommandBesideTheMakingOfTheArchive() throws Exception {
+  void shouldRunTheCommandWhileTheClassArchiveIsBeingBuilt() throws Exception {
     Path library = target.resolve("lib/some-1.0.jar");
     Files.writeString(library, "library");
     Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");

@@ -178,7 +178,7 @@ class LocalClusterIT {
 
   /** Whatever of it is already running: none can serve without the others. */
   @Test
-  void shouldStartWhatDoesNotRun() throws Exception {
+  void shouldStartOnlyStoppedNodes() throws Exception {
     var urls = start();
     done("stop");
 
@@ -210,7 +210,7 @@ class LocalClusterIT {
   }
 
   @Test
-  void shouldSayWhyANodeEndsAndLeaveNoneBehind() throws Exception {
+  void shouldReportWhyANodeFailedToStartAndStopTheOthers() throws Exception {
     start();
     done("stop");
     remove(directory.resolve("n2"));
@@ -232,7 +232,7 @@ class LocalClusterIT {
   }
 
   @Test
-  void shouldRefuseWhatItCannotWorkOn() throws Exception {
+  void shouldRejectInvalidDirectoriesAndArguments() throws Exception {
     refused(ExitCode.USAGE, "there is no cluster in ", "stop");
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("thesis.txt"), "mine");

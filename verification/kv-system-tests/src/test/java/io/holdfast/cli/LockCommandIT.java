@@ -84,7 +84,7 @@ class LockCommandIT {
 
   @Test
   @Tag("extended")
-  void shouldEndTheCommandBeforeAnotherCanHoldWhenTheServerIsUnreachable() throws Exception {
+  void shouldStopTheCommandBeforeTheLockExpiresIfTheServerIsUnreachable() throws Exception {
     Path beats = directory.resolve("beats");
     Path other = directory.resolve("other");
     String beat = "trap '' TERM; echo up; while :; do date +%s%N >>" + beats + "; sleep 0.02; done";
@@ -137,7 +137,7 @@ class LockCommandIT {
 
   @Test
   @Tag("extended")
-  void shouldEndTheCommandAndFreeTheLockOnSigterm() throws Exception {
+  void shouldStopTheCommandAndReleaseTheLockOnSigterm() throws Exception {
     Process holder = lock("term", "--ttl", "60s", "--", "sh", "-c", "echo $$; exec sleep 60");
     long child = Long.parseLong(firstLine(holder));
     holder.destroy();
@@ -153,7 +153,7 @@ class LockCommandIT {
    */
   @Test
   @Tag("extended")
-  void shouldEndWhatTheCommandStartedEvenWhenItsParentIsGone() throws Exception {
+  void shouldKillOrphanedDescendantsWhenTheLockIsLost() throws Exception {
     String orphan = "trap '' TERM; echo $$; while :; do sleep 0.05; done";
     Process holder =
         lock(
@@ -175,7 +175,7 @@ class LockCommandIT {
   /** The command dies of TERM at once, and what it has started needs a moment to end in order. */
   @Test
   @Tag("extended")
-  void shouldFreeTheLockOnSigtermOnlyWhenAllThatCameOfTheCommandHasEnded() throws Exception {
+  void shouldReleaseTheLockOnSigtermOnlyAfterAllDescendantsExit() throws Exception {
     Path ended = directory.resolve("ended");
     String worker = "trap 'sleep 1; date +%s%N > " + ended + "; exit' TERM; echo up; ";
     Process holder =
@@ -196,7 +196,7 @@ class LockCommandIT {
 
   @Test
   @Tag("extended")
-  void shouldReportALossThatItSleptThrough() throws Exception {
+  void shouldReportALockLostWhileTheProcessWasPaused() throws Exception {
     Path go = directory.resolve("go");
     Process sleeper =
         lock(

@@ -196,7 +196,7 @@ class MembershipIT {
   }
 
   @Test
-  void shouldMakeTheDataOfOneServerTheFirstNodeOfACluster() throws Exception {
+  void shouldConvertAStandaloneServerIntoTheFirstClusterNode() throws Exception {
     try (ServerProcess alone = ServerProcess.start(directory.resolve("n1"), 0)) {
       Connection client = connect(alone);
       client.keyValueManagement().create(KeyValueConfiguration.builder().name("B").build());

@@ -72,7 +72,7 @@ class PausedNodeIT {
    * it stands still, so that it looks at them before it has heard that there is another leader.
    */
   @Test
-  void shouldAnswerNothingStaleAndEndNothingEarlyWhenANodeGoesOn() throws Exception {
+  void shouldServeNoStaleDataAndExpireNothingEarlyWhenANodeResumes() throws Exception {
     once(() -> client(1).createBucket(BucketConfig.builder("B").history(8).build()));
     var buckets = new TreeMap<Integer, Bucket>();
     for (int node = 1; node <= 3; node++) {

@@ -39,7 +39,7 @@ class PipeIT {
   }
 
   @Test
-  void shouldEndAWatchWhoseReaderHasEnded() throws Exception {
+  void shouldEndAWatchWhenItsOutputPipeCloses() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var bucket = node.store().createBucket(BucketConfig.of("b"));
       Process shell = shell(node, "\"$@\" kv watch b | head -n 1; echo ${PIPESTATUS[0]}");
@@ -59,7 +59,7 @@ class PipeIT {
 
   /** A script that writes keys to a full disk must not go on as if all were there. */
   @Test
-  void shouldSayThatItsOutputCouldNotBeWritten() throws Exception {
+  void shouldReportAFailedWriteToStandardOutput() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("b")).put("k", Bytes.utf8("v"));
       for (String command :
@@ -77,7 +77,7 @@ class PipeIT {
   }
 
   @Test
-  void shouldListToAReaderThatHasHadEnough() throws Exception {
+  void shouldExitWithZeroWhenThePipeClosesDuringAListing() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("b")).put("k", Bytes.utf8("v"));
       Process shell = shell(node, "\"$@\" kv ls b | true; echo ${PIPESTATUS[0]}");
@@ -89,7 +89,7 @@ class PipeIT {
   }
 
   @Test
-  void shouldPassAValueOnByteForByte() throws Exception {
+  void shouldPipeABinaryValueUnchanged() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("b"));
       Process shell =
@@ -101,7 +101,7 @@ class PipeIT {
   }
 
   @Test
-  void shouldSayThatStandardInputIsClosed() throws Exception {
+  void shouldReportThatStandardInputIsClosed() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("b"));
 

@@ -20,7 +20,7 @@ class ReadmeShellIT {
   @TempDir Path directory;
 
   @Test
-  void shouldDoWhatTheReadmeSaysInAShell() throws Exception {
+  void shouldRunTheShellCommandsOfTheReadme() throws Exception {
     List<String> lines =
         DocumentedCommands.block(Path.of("../..", "README.md"), "./holdfast kv add");
     script(

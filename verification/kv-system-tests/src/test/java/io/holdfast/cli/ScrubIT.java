@@ -22,7 +22,7 @@ class ScrubIT {
   @TempDir Path directory;
 
   @Test
-  void shouldEndWithTheFileAndTheRemedyWhenAFileIsDamagedUnderItsHands() throws Exception {
+  void shouldExitAndReportTheFileAndRemedyWhenAScrubFindsDamage() throws Exception {
     Path data = directory.resolve("data");
     try (var server = ServerProcess.start(data, 0, "--scrub-every", "100ms")) {
       Path vote = data.resolve("vote").resolve("vote");

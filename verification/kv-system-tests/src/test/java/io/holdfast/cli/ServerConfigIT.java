@@ -177,7 +177,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldSayThatItCannotHearSighupWhereItIsIgnored() throws Exception {
+  void shouldLogThatSighupIsIgnored() throws Exception {
     Path config = config("authorization { token: '" + ADMIN + "' }\n");
     try (var server =
         ServerProcess.startUnder(
@@ -192,7 +192,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldServeUsersOverTlsAndReadThemAgainOnSighup() throws Exception {
+  void shouldServeUsersOverTlsAndReloadThemOnSighup() throws Exception {
     assumeHangUpIsHeard();
     Path config = config("read", "server");
     try (var server = start(config)) {
@@ -240,7 +240,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldLetAFlagBeatTheEnvironmentAndTheEnvironmentTheFile() throws Exception {
+  void shouldPreferFlagsToTheConfigFile() throws Exception {
     Path config = config("port: 1\njetstream { store_dir: of-the-file }\nlog_level: error\n");
     try (var server = start(config)) {
       new Socket(InetAddress.getLoopbackAddress(), server.port()).close();
@@ -250,7 +250,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldEndWithTwoForAWrongFileAndWithSevenForOneThatCannotBeRead() throws Exception {
+  void shouldExitWithTwoForAnInvalidFileAndSevenForAnUnreadableOne() throws Exception {
     Ended wrong = server(config("\nprot: 1\n"));
     assertEquals(ExitCode.USAGE, wrong.status(), wrong.errors());
     assertTrue(wrong.errors().contains("h.conf:2: 'prot' is unknown"), wrong.errors());
@@ -280,7 +280,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldListenBeyondLoopbackOnceFlagsAndFileSaySecure() throws Exception {
+  void shouldListenBeyondLoopbackOnceTlsAndAuthenticationAreConfigured() throws Exception {
     assumeHangUpIsHeard();
     Path config = config("host: 0.0.0.0\nauthorization { token: $SECRET_OF_THIS_TEST }\n");
     config(Files.readString(config).replace("$SECRET_OF_THIS_TEST", "'" + ADMIN + "'"));

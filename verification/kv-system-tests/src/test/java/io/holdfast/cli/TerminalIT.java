@@ -24,7 +24,7 @@ class TerminalIT {
   private String url = "";
 
   @Test
-  void shouldAskBeforeDestroyingAndAuditIt() throws Exception {
+  void shouldConfirmAndAuditDestructiveCommands() throws Exception {
     Path log = directory.resolve("log");
     Process server =
         new ProcessBuilder(ServerProcess.command("server", "--memory", "--port", "0"))

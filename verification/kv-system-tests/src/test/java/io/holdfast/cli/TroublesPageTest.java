@@ -71,7 +71,7 @@ class TroublesPageTest {
   }
 
   @Test
-  void shouldLinkToWhatItSays() {
+  void shouldMatchEachIssueLinkToItsLabel() {
     for (String line : lines) {
       var links = LINK.matcher(line).results().toList();
       assertEquals(line.split("#\\d+]", -1).length - 1, links.size(), line);

@@ -69,7 +69,7 @@ class RestoreUpgradeIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releasesWithLeases")
-  void shouldKeepTheDelayThatAReleaseStored(Build release) throws Exception {
+  void shouldKeepALockDelayStoredByAnEarlierRelease(Build release) throws Exception {
     try (var servers = restore(release, release)) {
       servers.start(Build.CURRENT);
 

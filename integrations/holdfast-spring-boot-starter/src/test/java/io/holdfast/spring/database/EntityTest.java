@@ -179,7 +179,7 @@ class EntityTest {
   }
 
   @Test
-  void shouldNotDenyAnEarlierCommitUnderTheLock() {
+  void shouldReportAnUnknownOutcomeIfTheLockIsLostAfterACommit() {
     Runnable work =
         () -> {
           METHODS.transaction(() -> account().balance++);

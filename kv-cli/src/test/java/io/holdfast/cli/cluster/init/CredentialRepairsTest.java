@@ -114,7 +114,7 @@ class CredentialRepairsTest {
   }
 
   @Test
-  void shouldNotReloadWhatTheCheckRefuses() throws Exception {
+  void shouldNotReloadAnInvalidCertificate() throws Exception {
     var cluster = GeneratedCluster.write(directory, 2, Duration.ofDays(826));
     String expired = cluster.read("n1/node.pem");
     cluster.run(0, "cluster renew --dir DIR");
@@ -160,7 +160,7 @@ class CredentialRepairsTest {
 
   @Test
   @Repairs(Kind.PREVIOUS_PASSWORD)
-  void shouldKeepAHolderAndReportItUntilItHasTheNewPassword() throws Exception {
+  void shouldKeepAndReportALockHolderUntilItUsesTheNewPassword() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String previous = cluster.password("orders");
     var meters = new SimpleMeterRegistry();

@@ -49,7 +49,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldGiveAnApplicationItsOwnBucketsAndKeepEditsByHand() throws Exception {
+  void shouldGiveAnApplicationItsOwnBucketsAndKeepManualEdits() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String edits = "users [ # { user: billing }\n{ user: ops, password: \"a#b\", monitor: true }\n";
     cluster.write("n1/users.conf", cluster.read("n1/users.conf").replace("users [\n", edits));
@@ -102,7 +102,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldChangeNothingWhenItRefuses() throws Exception {
+  void shouldChangeNoFilesWhenACommandIsRejected() throws Exception {
     var cluster = GeneratedCluster.write(directory.resolve("ours"), 2, Duration.ZERO);
     var stranger = GeneratedCluster.write(directory.resolve("theirs"), 1, Duration.ZERO);
     cluster.run(0, "cluster password --dir DIR orders");

@@ -32,7 +32,7 @@ class SecretKeysTest {
         "headers[Authorization]",
         "api.tokens"
       })
-  void shouldHide(String key) {
+  void shouldTreatTheKeyAsSecret(String key) {
     assertTrue(SecretKeys.isSecret(key));
   }
 
@@ -51,7 +51,7 @@ class SecretKeysTest {
         "password.min-length",
         "oauth.token-uri"
       })
-  void shouldShow(String key) {
+  void shouldNotTreatTheKeyAsSecret(String key) {
     assertFalse(SecretKeys.isSecret(key));
   }
 

@@ -61,7 +61,7 @@ class ProblemsTest {
   }
 
   @Test
-  void shouldExpectALeaderToStayButAnElectionToHaveOne() throws Exception {
+  void shouldReportALeaderlessElectionButNotALongLeadership() throws Exception {
     plant("elections", "lock.led:a queue.led.s.1:b");
     assertEquals(List.of(), kinds(Duration.ofDays(1)));
     plant("elections", "queue.vacant.s.1:c");
@@ -98,7 +98,7 @@ class ProblemsTest {
     "FOLLOWER, false, false, 0, node-down",
     "JOINING, false, false, 0, node-changing"
   })
-  void shouldJudgeANode(Role role, boolean up, boolean ready, long applied, String expected) {
+  void shouldDeriveNodeProblemsFromTheClusterStatus(Role role, boolean up, boolean ready, long applied, String expected) {
     var problems = new Problems();
     problems.checkNodes(
         new ClusterStatus(

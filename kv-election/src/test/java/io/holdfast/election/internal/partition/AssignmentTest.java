@@ -140,7 +140,7 @@ class AssignmentTest {
   }
 
   @Test
-  void shouldAssignAPartitionOnceIfTwoSharesHaveIt() {
+  void shouldAssignAPartitionOnceIfTwoMembersPreviouslyOwnedIt() {
     var all = partitions(4);
 
     var shares = Assignment.of(all, allKnow(all, 2), Map.of("m0", all, "m1", all));

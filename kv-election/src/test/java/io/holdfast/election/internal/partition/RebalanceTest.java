@@ -205,7 +205,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldEndAReservationOnTimeThoughThePlannerChanges() {
+  void shouldExpireAReservationOnTimeWhenThePlannerChanges() {
     Duration delay = Duration.ofSeconds(30);
     startThree(delay);
     stop(workers.get(2));
@@ -251,7 +251,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldMoveNoOtherPartitionWhenWorkersAddSomeOneAfterAnother() {
+  void shouldMoveNoExistingPartitionWhenWorkersAddNewOnesInTurn() {
     startThree(Duration.ZERO);
 
     for (var worker : workers) {
@@ -280,7 +280,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldTellAnyProcessTheOwners() {
+  void shouldReportPartitionOwnersToANonWorkerProcess() {
     var process = world.client("reader");
     var reader = Partitions.on(process.store(), LocksOptions.on(process.scheduler()));
     assertEquals(Set.of(), get(reader.ownersAsync(SET)).keySet());
@@ -314,7 +314,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldWriteNoMoreWhileIdleWithMorePartitions() {
+  void shouldKeepTheIdleWriteRateIndependentOfThePartitionCount() {
     startThree(Duration.ZERO);
     var commands = new AtomicInteger();
     world.server().observe((header, command, outcome, after) -> commands.incrementAndGet());

@@ -30,7 +30,7 @@ class InputThrottleTest {
   }
 
   @Test
-  void shouldReadOnceMoreBehindABacklog() {
+  void shouldResumeReadingForOneFrameWhileOutputIsBackedUp() {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     input.resumeIfPossible();
     assertTrue(channel.config().isAutoRead());

@@ -37,7 +37,7 @@ class LogEntryCodecTest {
 
   /** A form that is on disks: changed only together with a new version. */
   @Test
-  void shouldKeepTheWrittenFormOfMembers() {
+  void shouldKeepTheMemberEncodingUnchanged() {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
     entry.setId(new LogId(1, 1));
     entry.setPeers(List.of(PeerIds.of(new Member(1, 0)), PeerIds.of(new Member(2, 4))));

@@ -42,7 +42,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void shouldNotWriteALargeStateMoreOftenThanItChanges() {
+  void shouldDeferASnapshotUntilTheLogGrowsByTheLastSnapshotsSize() {
     var rule = new SnapshotTrigger(100, 1000, taken::add);
     rule.applied(100);
     taken.get(0).run();

@@ -109,7 +109,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldStopAFollowerThatAMajorityDiffersFrom() {
+  void shouldStopAFollowerWhoseStateDiffersFromTheMajority() {
     apply("v", "v", "other");
     look(ONE);
     assertEquals(1, stopped.size(), stopped::toString);
@@ -117,7 +117,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldStopALeaderThatAMajorityDiffersFrom() {
+  void shouldStopALeaderWhoseStateDiffersFromTheMajority() {
     apply("other", "v", "v");
     look(ONE);
     assertEquals(1, stopped.size(), stopped::toString);

@@ -67,7 +67,7 @@ class HistoryGuardTest {
   }
 
   @Test
-  void shouldWaitUntilTheLeaderProvesATermThatWasKnownBeforeTheRestart() throws IOException {
+  void shouldAcceptALeaderAfterARestartOnlyOnceItsHistoryMatches() throws IOException {
     started("old").applying(2, 4, 2, 200);
     HistoryGuard old = open("old");
     HistoryGuard leader = started("leader");
@@ -79,7 +79,7 @@ class HistoryGuardTest {
   }
 
   @Test
-  void shouldNotApplyAnEntryThatOnlyLooksLikeTheLeaders() throws IOException {
+  void shouldRejectAnEntryThatMatchesTheLeadersOnlyInTermAndIndex() throws IOException {
     HistoryGuard leader = started("leader");
     leader.applying(2, 4, 2, 300);
     HistoryGuard old = started("old");

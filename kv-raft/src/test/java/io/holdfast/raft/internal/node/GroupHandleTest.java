@@ -32,7 +32,7 @@ class GroupHandleTest {
   }
 
   @Test
-  void shouldLeaveAGroupThatItHasJoined() {
+  void shouldStopOnceAndCloseTheJoinedGroup() {
     seat.set("group");
 
     assertTrue(seat.stop(hung));

@@ -39,13 +39,13 @@ class CronTicksTest {
     "0 0 0 L * *, 2026-07-31T00:00 +02:00",
     "0 0 29 2 *, 2028-02-29T00:00 +01:00",
   })
-  void shouldTakeTheFormsOfCronAndOfSpring(String expression, String first) {
+  void shouldAcceptUnixAndSpringCronSyntax(String expression, String first) {
     assertEquals(List.of(first), ticks(expression, "2026-07-03T12:00+02:00", 1));
   }
 
   /** Clocks go from 02:00 to 03:00 on 29 March 2026. */
   @Test
-  void shouldRunAtOnceAfterTheChangeWhatFallsIntoTheHourThatIsLeftOut() {
+  void shouldRunATickInADaylightSavingGapRightAfterTheGap() {
     assertEquals(
         List.of("2026-03-28T02:30 +01:00", "2026-03-29T03:00 +02:00", "2026-03-30T02:30 +02:00"),
         ticks("30 2 * * *", "2026-03-28T00:00+01:00", 3));
@@ -53,7 +53,7 @@ class CronTicksTest {
 
   /** Clocks go from 03:00 to 02:00 on 25 October 2026. */
   @Test
-  void shouldRunOnceWhatFallsIntoTheHourThatComesTwice() {
+  void shouldRunATickInADaylightSavingOverlapOnlyOnce() {
     assertEquals(
         List.of("2026-10-25T02:30 +02:00", "2026-10-26T02:30 +01:00"),
         ticks("30 2 * * *", "2026-10-25T00:00+02:00", 2));
@@ -64,7 +64,7 @@ class CronTicksTest {
   }
 
   @Test
-  void shouldFollowTheClockOnTheWallWhereAJobRunsEveryHour() {
+  void shouldFollowTheWallClockAcrossDaylightSavingForHourlyJobs() {
     assertEquals(
         List.of("2026-03-29T01:30 +01:00", "2026-03-29T03:00 +02:00", "2026-03-29T03:30 +02:00"),
         ticks("*/30 * * * *", "2026-03-29T01:00+01:00", 3));
@@ -78,7 +78,7 @@ class CronTicksTest {
   }
 
   @Test
-  void shouldBeDueAtWholeSecondsWheneverOneLooks() {
+  void shouldAlignTicksToWholeSeconds() {
     assertEquals(
         List.of("2026-07-03T12:00:01 +02:00", "2026-07-03T12:00:02 +02:00"),
         ticks("* * * * * *", "2026-07-03T12:00:00.3+02:00", 2));
@@ -90,7 +90,7 @@ class CronTicksTest {
   /** So that a leader that begins to look in the middle finds the same ticks as the one before. */
   @ParameterizedTest
   @ValueSource(strings = {"30 2 * * *", "*/20 * * * *", "0 2,3 * * *", "15 */2 * * *"})
-  void shouldGiveTheSameTicksWhereverOneBeginsToLook(String expression) {
+  void shouldComputeTheSameTicksFromAnyStartTime(String expression) {
     Ticks ticks = CronTicks.of("report", expression, BERLIN);
     for (String day : List.of("2026-03-29T00:00+01:00", "2026-10-25T00:00+02:00")) {
       Instant begin = ZonedDateTime.parse(day).toInstant();
@@ -117,7 +117,7 @@ class CronTicksTest {
     "0 3 * 2 1-/, ''",
     "0 0 1 31W 6 *, it never matches any date"
   })
-  void shouldNameTheJobTheExpressionAndWhatIsAccepted(String expression, String why) {
+  void shouldNameTheJobExpressionAndSyntaxInAParseError(String expression, String why) {
     var refusal =
         assertThrows(
             InvalidArgumentException.class, () -> CronTicks.of("report", expression, BERLIN));

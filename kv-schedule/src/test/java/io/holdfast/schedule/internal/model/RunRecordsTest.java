@@ -28,7 +28,7 @@ class RunRecordsTest {
 
   /** People read it in the store, and later releases too. */
   @Test
-  void shouldBeTextWithALineForEachPart() {
+  void shouldWriteOneTextLinePerField() {
     assertEquals(
         """
         number: 17
@@ -44,7 +44,7 @@ class RunRecordsTest {
   }
 
   @Test
-  void shouldReadWhatItWrote() {
+  void shouldRoundTripARunRecord() {
     var failed =
         RunRecords.ended(
             BEGUN, BEGUN.started().plusSeconds(60), new IllegalStateException("a: b\r\nnumber: 7"));
@@ -58,7 +58,7 @@ class RunRecordsTest {
   }
 
   @Test
-  void shouldReadWhatALaterReleaseAdds() {
+  void shouldIgnoreUnknownFields() {
     var later = Bytes.utf8("colour: green\n" + RunRecords.write(BEGUN).utf8());
 
     assertEquals(BEGUN, RunRecords.read(later));

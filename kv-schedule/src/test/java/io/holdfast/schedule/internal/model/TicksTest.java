@@ -27,7 +27,7 @@ class TicksTest {
   }
 
   @Test
-  void shouldFindTheNewestOfManyWithoutWalkingThroughThemAll() {
+  void shouldFindTheLatestTickWithoutIteratingOverAllTicks() {
     Ticks night = CronTicks.of("night", "* * 3 * * *", ZoneOffset.UTC);
 
     assertEquals(at("00:50:00"), TEN_MINUTES.newest(Instant.EPOCH, at("00:59:59")));
@@ -36,14 +36,14 @@ class TicksTest {
   }
 
   @Test
-  void shouldFindNoneWhereThereIsNone() {
+  void shouldReturnNullForAnIntervalWithoutTicks() {
     assertNull(TEN_MINUTES.newest(at("00:50:00"), at("00:59:59")));
     assertNull(TEN_MINUTES.newest(at("00:50:00"), at("00:50:00")));
     assertNull(TEN_MINUTES.newest(at("00:50:00"), at("00:10:00")), "a clock that is behind");
   }
 
   @Test
-  void shouldCountUpToABound() {
+  void shouldCountTicksUpToALimit() {
     assertEquals(0, TEN_MINUTES.count(at("00:50:00"), at("00:59:59")));
     assertEquals(2, TEN_MINUTES.count(at("00:30:00"), at("00:50:00")));
     assertEquals(Ticks.MAX_COUNTED, TEN_MINUTES.count(Instant.EPOCH, at("00:50:00")));
@@ -51,7 +51,7 @@ class TicksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT0.999S", "PT0S", "PT-1S", "PT1.0000001S"})
-  void shouldRefuseAPeriodThatNobodyCanKeep(Duration period) {
+  void shouldRejectATooShortOrTooPrecisePeriod(Duration period) {
     assertThrows(InvalidArgumentException.class, () -> Ticks.every("poll", period));
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class JobDispatcherTest {
   @Test
-  void shouldSayThatTheBucketCannotBeOpenedButNotEachTime() {
+  void shouldRateLimitLoggingOfFailuresToOpenTheBucket() {
     var time = new VirtualScheduler(5);
     var options = LocksOptions.on(time).bucket(Jobs.BUCKET).random(new SplittableRandom(5));
     var mailbox = new Mailbox(time);

@@ -56,7 +56,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldDefaultWhatIsNotAsked() throws Exception {
+  void shouldUseDefaultsForUnspecifiedSettings() throws Exception {
     KeyValueStatus status = bucket().getStatus();
 
     assertEquals(1, status.getMaxHistoryPerKey());
@@ -72,7 +72,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldShortenTheDuplicateWindowToTheAge() throws Exception {
+  void shouldCapTheDuplicateWindowAtTheBucketTtl() throws Exception {
     for (Duration ttl : List.of(Duration.ofSeconds(30), Duration.ofMinutes(30))) {
       KeyValueStatus status = bucket(settings -> settings.ttl(ttl)).getStatus();
       assertEquals(ttl, status.getTtl());
@@ -83,7 +83,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldAcceptTheSameBucketAgainAndRefuseAnother() throws Exception {
+  void shouldRecreateABucketOnlyWithIdenticalSettings() throws Exception {
     KeyValueConfiguration one = configuration().maxHistoryPerKey(2).build();
     buckets.create(one);
     client.keyValue(one.getBucketName()).put("k", "v");
@@ -97,7 +97,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldChangeABucketAndTrimItAtOnce() throws Exception {
+  void shouldTrimHistoryImmediatelyWhenABucketIsUpdated() throws Exception {
     KeyValue kv = bucket(5);
     for (int i = 0; i < 5; i++) {
       kv.put("k", i);
@@ -119,7 +119,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldRefuseToChangeABucketThatIsNotThere() {
+  void shouldRejectAnUpdateOfAMissingBucket() {
     assertRefused(STREAM_NOT_FOUND, () -> buckets.update(configuration().build()));
   }
 
@@ -153,7 +153,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldStartAgainAtOneInABucketCreatedAnew() throws Exception {
+  void shouldRestartRevisionsAtOneInARecreatedBucket() throws Exception {
     KeyValue kv = bucket();
     kv.put("k", "old");
     buckets.delete(kv.getBucketName());
@@ -163,13 +163,13 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldReserveNothingForWhatCannotBe() {
+  void shouldRejectMoreReplicasThanNodes() {
     int expected = "3".equals(System.getenv("INTEROP_NODES")) ? 10005 : 10074;
     assertRefused(expected, () -> buckets.create(configuration().replicas(5).build()));
   }
 
   @Test
-  void shouldKeepWhatALimitMarkerNeeds() throws Exception {
+  void shouldStoreTheLimitMarkerTtlAndAllowMessageTtls() throws Exception {
     needsLimitMarkers();
     KeyValueStatus status =
         bucket(settings -> settings.limitMarker(Duration.ofSeconds(2))).getStatus();

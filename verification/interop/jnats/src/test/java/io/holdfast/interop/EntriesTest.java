@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("W134")
 class EntriesTest extends JnatsTest {
   @Test
-  void shouldReadWhatWasPut() throws Exception {
+  void shouldGetAValueAfterPut() throws Exception {
     KeyValue kv = bucket();
     assertEquals(1, kv.put("bytes", bytes("a")));
     assertEquals(2, kv.put("text", "b"));
@@ -44,7 +44,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldReadRevisionsOfTheirOwnKeyOnly() throws Exception {
+  void shouldGetARevisionOnlyIfItBelongsToTheKey() throws Exception {
     KeyValue kv = bucket(2);
     for (String value : List.of("a", "b", "c")) {
       kv.put("k", value);
@@ -58,7 +58,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldCreateOnceAndAgainOverMarkers() throws Exception {
+  void shouldCreateAKeyOnlyIfAbsentDeletedOrPurged() throws Exception {
     KeyValue kv = bucket(5);
     assertEquals(1, kv.create("k", bytes("1")));
     assertRefused(WRONG_LAST_SEQUENCE, () -> kv.create("k", bytes("2")));
@@ -72,7 +72,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldLetOneOfManyCreate() throws Exception {
+  void shouldLetOnlyOneConcurrentCreateSucceed() throws Exception {
     String name = bucket().getBucketName();
     var threads = Executors.newFixedThreadPool(8);
     try {
@@ -104,7 +104,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldUpdateTheNewestRevisionOnly() throws Exception {
+  void shouldUpdateOnlyIfTheExpectedRevisionIsTheLatest() throws Exception {
     KeyValue kv = bucket(5);
     long first = kv.put("k", "1");
     long second = kv.update("k", bytes("2"), first);
@@ -119,7 +119,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldDeleteAndPurgeOnConditionOnly() throws Exception {
+  void shouldDeleteAndPurgeOnlyIfTheExpectedRevisionMatches() throws Exception {
     KeyValue kv = bucket(5);
     kv.put("k", "1");
     kv.put("k", "2");
@@ -137,7 +137,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldPurgeNothingElse() throws Exception {
+  void shouldLeaveOtherKeysIntactOnPurge() throws Exception {
     KeyValue kv = bucket(5);
     kv.put("a", "1");
     kv.put("a.b", "2");
@@ -150,7 +150,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldCountWhatIsThere() throws Exception {
+  void shouldReportEntryCountsAndSequencesInTheStatus() throws Exception {
     KeyValue kv = bucket(3);
     for (int i = 1; i <= 4; i++) {
       kv.put("long", i);
@@ -167,7 +167,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldCheckWhatPlainPublishersExpect() throws Exception {
+  void shouldHonourExpectationsAndMessageIdsOfJetStreamPublishes() throws Exception {
     KeyValue kv = bucket(3);
     kv.put("a", "1");
     String subject = "$KV." + kv.getBucketName() + ".b";

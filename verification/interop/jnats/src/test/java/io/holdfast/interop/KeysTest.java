@@ -114,7 +114,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldKeepAsMuchHistoryAsThereMayBe() throws Exception {
+  void shouldLimitHistoryTo64EntriesPerKey() throws Exception {
     KeyValue kv = bucket(64);
     for (int i = 0; i < 70; i++) {
       kv.put("k", i);
@@ -145,7 +145,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldTakeEveryLegalKey() throws Exception {
+  void shouldAcceptEveryLegalKey() throws Exception {
     KeyValue kv = bucket();
     List<String> keys =
         List.of("a.b.c", "A-Z_0", "x/y", "k=v", "=.=", "/", "_", "-", "9", "k".repeat(500));
@@ -159,7 +159,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldTellAnEmptyValueFromNone() throws Exception {
+  void shouldDistinguishAnEmptyValueFromAMissingKey() throws Exception {
     KeyValue kv = bucket(2);
     kv.put("k", bytes(""));
 
@@ -172,7 +172,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldTakeAValueAsLargeAsTheServerAllowsAndNoLarger() throws Exception {
+  void shouldAcceptValuesOnlyUpToTheMaxPayload() throws Exception {
     KeyValue kv = bucket();
     byte[] value = new byte[(int) client.getMaxPayload()];
     for (int i = 0; i < value.length; i++) {
@@ -185,7 +185,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldKeepToTheLimitsOfABucket() throws Exception {
+  void shouldEnforceValueAndBucketSizeLimits() throws Exception {
     KeyValue small = bucket(settings -> settings.maximumValueSize(10));
     small.put("k", "0123456789");
     assertRefused(10054, () -> small.put("k", "0123456789a"));
@@ -198,7 +198,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldTellWhenAnEntryWasMade() throws Exception {
+  void shouldReportNonDecreasingCreationTimes() throws Exception {
     KeyValue kv = bucket();
     kv.put("a", "1");
     kv.put("b", "1");

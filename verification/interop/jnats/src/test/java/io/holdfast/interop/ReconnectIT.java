@@ -31,7 +31,7 @@ class ReconnectIT {
   @Test
   @Tag("W125")
   @Tag("W134")
-  void shouldGoOnWithAWatchAfterARestart() throws Exception {
+  void shouldResumeAWatchAfterAServerRestart() throws Exception {
     Optional<Server> expendable = Server.expendable(directory);
     Assumptions.assumeTrue(expendable.isPresent(), "the server is not ours to restart");
     try (Server server = expendable.orElseThrow()) {

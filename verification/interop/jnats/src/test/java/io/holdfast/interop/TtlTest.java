@@ -33,7 +33,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldForgetWhatIsOlderThanABucketAllows() throws Exception {
+  void shouldExpireEntriesAfterTheBucketTtl() throws Exception {
     KeyValue kv = bucket(settings -> settings.ttl(SECOND));
     kv.put("k", "v");
     kv.put("deleted", "v");
@@ -46,7 +46,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldEndAKeysTimeWithAMarkerThatGoesToo() throws Exception {
+  void shouldReplaceAnExpiredKeyWithAMarkerThatAlsoExpires() throws Exception {
     KeyValue kv = marked();
     var seen = new Watched();
     kv.watchAll(seen);
@@ -63,7 +63,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldCreateOverAMarkerOfAge() throws Exception {
+  void shouldCreateAKeyOverAnExpiryMarker() throws Exception {
     needsLimitMarkers();
     KeyValue kv = bucket(settings -> settings.limitMarker(Duration.ofMinutes(1)));
     kv.create("k", bytes("v"), MessageTtl.seconds(1));
@@ -74,7 +74,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldLetAPurgeSayWhenItsMarkerGoes() throws Exception {
+  void shouldExpireAPurgeMarkerAfterItsTtl() throws Exception {
     KeyValue kv = marked();
     kv.create("a", bytes("1"));
     kv.create("b", bytes("1"));
@@ -87,7 +87,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldMarkWhatABucketsAgeTook() throws Exception {
+  void shouldWriteAMarkerWhenTheBucketTtlExpiresAKey() throws Exception {
     needsLimitMarkers();
     KeyValue kv = bucket(settings -> settings.ttl(SECOND).limitMarker(SECOND));
     var seen = new Watched();
@@ -98,7 +98,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldKeepWhatNeverEnds() throws Exception {
+  void shouldKeepANeverExpiringKeyBeyondTheBucketTtl() throws Exception {
     needsLimitMarkers();
     KeyValue kv = bucket(settings -> settings.ttl(SECOND).limitMarker(SECOND));
     kv.create("for ever".replace(' ', '.'), bytes("v"), MessageTtl.never());
@@ -108,7 +108,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldMakeAKeyLastingByAnUpdate() throws Exception {
+  void shouldClearTheTtlOfAKeyOnUpdate() throws Exception {
     KeyValue kv = marked();
     long revision = kv.create("k", bytes("v"), MessageTtl.seconds(1));
     kv.update("k", bytes("w"), revision);
@@ -118,7 +118,7 @@ class TtlTest extends JnatsTest {
   }
 
   @Test
-  void shouldRefuseATimeToLiveWhereTheBucketHasNone() throws Exception {
+  void shouldRejectAKeyTtlInABucketWithoutLimitMarkers() throws Exception {
     needsLimitMarkers();
     KeyValue kv = bucket();
     assertRefused(10166, () -> kv.create("k", bytes("v"), MessageTtl.seconds(1)));

@@ -30,7 +30,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldBeginWithTheNewestOfEachKey() throws Exception {
+  void shouldStartWithTheLatestEntryOfEachKey() throws Exception {
     KeyValue kv = story();
     var seen = new Watched();
     kv.watchAll(seen);
@@ -42,7 +42,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldEndAnEmptyBeginningAtOnce() throws Exception {
+  void shouldSignalEndOfDataImmediatelyForAnEmptyBucket() throws Exception {
     KeyValue kv = bucket();
     var seen = new Watched();
     kv.watchAll(seen);
@@ -52,14 +52,14 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldTellHistory() throws Exception {
+  void shouldDeliverHistoryWhenRequested() throws Exception {
     var seen = new Watched(INCLUDE_HISTORY);
     story().watch("k.1", seen, seen.options());
     assertEquals(List.of("k.1=a", "k.1=aa", "k.1 DELETE", "k.1=aaa", END), seen.next(5));
   }
 
   @Test
-  void shouldTellUpdatesOnly() throws Exception {
+  void shouldSkipExistingEntriesInUpdatesOnlyMode() throws Exception {
     KeyValue kv = story();
     var seen = new Watched(UPDATES_ONLY);
     kv.watch("k.*", seen, seen.options());
@@ -69,7 +69,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldLeaveOutDeletes() throws Exception {
+  void shouldOmitDeletesWhenRequested() throws Exception {
     KeyValue kv = story();
     kv.purge("k.9");
     var seen = new Watched(INCLUDE_HISTORY, IGNORE_DELETE);
@@ -78,7 +78,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldTellSizesWithoutValues() throws Exception {
+  void shouldDeliverSizesWithoutValuesInMetaOnlyMode() throws Exception {
     var seen = new Watched(META_ONLY, INCLUDE_HISTORY);
     story().watch("k.1", seen, seen.options());
     assertEquals(List.of(1L, 2L, 0L, 3L), seen.sizes(4));
@@ -101,7 +101,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldWatchSeveralKeysAndTellEachOnce() throws Exception {
+  void shouldWatchSeveralFiltersWithoutDuplicates() throws Exception {
     needsVersion(10, "several filters");
     KeyValue kv = story();
     kv.put("other", "x");
@@ -132,7 +132,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldTellAllWatchersTheSame() throws Exception {
+  void shouldDeliverTheSameRevisionsToAllWatchers() throws Exception {
     KeyValue kv = bucket(64);
     var mine = new Watched();
     var others = new Watched();
@@ -147,7 +147,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldDeliverMoreThanTheWindowOfFlowControl() throws Exception {
+  void shouldDeliverMoreDataThanTheFlowControlWindow() throws Exception {
     KeyValue kv = bucket();
     byte[] value = new byte[200_000];
     for (int i = 0; i < 60; i++) {
@@ -159,7 +159,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldForgetAWatchThatIsOver() throws Exception {
+  void shouldRemoveTheConsumerOnUnsubscribe() throws Exception {
     KeyValue kv = bucket();
     NatsKeyValueWatchSubscription watch = kv.watchAll(new Watched());
     String stream = "KV_" + kv.getBucketName();

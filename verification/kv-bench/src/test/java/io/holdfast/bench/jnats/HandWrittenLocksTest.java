@@ -30,7 +30,7 @@ class HandWrittenLocksTest {
   private int unguarded;
 
   @Test
-  void shouldExcludeEachOtherAndForgetNobody() throws Exception {
+  void shouldProvideMutualExclusionAndServeEveryCaller() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     try (HoldfastNode node = HoldfastNode.builder().memory().listen(0).start()) {
       Connection connection =

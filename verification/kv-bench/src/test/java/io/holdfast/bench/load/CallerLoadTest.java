@@ -18,7 +18,7 @@ class CallerLoadTest {
   private static final Duration LONG_ROUND = Duration.ofSeconds(1);
 
   @Test
-  void shouldCountWhatWasDoneAndWhatWasRefused() throws Exception {
+  void shouldCountCompletedCallsAndRetries() throws Exception {
     var done = new AtomicInteger();
     Operation refusedTwice =
         () -> {
@@ -36,7 +36,7 @@ class CallerLoadTest {
   }
 
   @Test
-  void shouldCountFailuresApartAndKeepTheFirstMessage() throws Exception {
+  void shouldCountFailuresSeparatelyAndKeepTheFirstMessage() throws Exception {
     Operation failing =
         () -> {
           throw new IOException("the disk is full");

@@ -26,7 +26,7 @@ class ContendedLockLoadTest {
   }
 
   @Test
-  void shouldSeeOneHolderOfARealLock() throws Exception {
+  void shouldReportNoOverlappingHoldersForACorrectLock() throws Exception {
     var lock = new FairLock(new ReentrantLock(true));
     try (var load = new ContendedLockLoad(List.of(lock, lock, lock), () -> {})) {
       RoundResult result = load.round(ROUND);
@@ -38,7 +38,7 @@ class ContendedLockLoadTest {
   }
 
   @Test
-  void shouldNoticeTwoHolders() {
+  void shouldDetectTwoSimultaneousHolders() {
     var holders = new HolderTracker();
     holders.entered(0);
     holders.entered(1);

@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 
 class FairnessTest {
   @Test
-  void shouldBeOneWhenAllHadTheSame() {
+  void shouldReturnOneWhenAllCallersHaveEqualGrants() {
     assertEquals(1.0, Fairness.of(new long[] {7, 7, 7}));
   }
 
   @Test
-  void shouldDivideTheMostByTheFewest() {
+  void shouldDivideTheMaxGrantCountByTheMin() {
     assertEquals(2.5, Fairness.of(new long[] {20, 8, 13}));
   }
 
@@ -21,7 +21,7 @@ class FairnessTest {
   }
 
   @Test
-  void shouldCallARoundWithoutGrantsFair() {
+  void shouldTreatARoundWithoutGrantsAsFair() {
     assertEquals(1.0, Fairness.of(new long[] {0, 0}));
   }
 }

@@ -37,7 +37,7 @@ class OverloadLoadTest {
   }
 
   @Test
-  void shouldKeepCallingAServerThatDoesNotAnswerUpToTheLimitOfCallers() throws Exception {
+  void shouldKeepCallingAnUnresponsiveServerUpToTheCallerLimit() throws Exception {
     var started = new AtomicInteger();
     var arrivals =
         arrivals(

@@ -24,7 +24,7 @@ class RoundResultTest {
   }
 
   @Test
-  void shouldCountWhatIsLongerThanAMinuteAsAMinute() {
+  void shouldClampLatenciesBetweenZeroAndOneMinute() {
     Histogram latencies = Latencies.empty();
     Latencies.record(latencies, Long.MAX_VALUE);
     Latencies.record(latencies, -5);

@@ -81,7 +81,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldPrintATableForPeople() throws IOException {
+  void shouldPrintAPlainTextTable() throws IOException {
     assertPrints("bench.txt", TextReport::new);
   }
 
@@ -96,7 +96,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldNotCompareOursWithItself() {
+  void shouldReportNoRatioForTheBaselineServer() {
     ServerResult ours = PUT.servers().get(0);
 
     assertFalse(PUT.ratio(Metric.RATE, ours).isPresent());

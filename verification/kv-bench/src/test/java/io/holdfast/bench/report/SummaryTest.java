@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SummaryTest {
   @Test
-  void shouldTakeTheMiddleOfAnOddNumber() {
+  void shouldUseTheMiddleValueAsTheMedianOfAnOddCount() {
     var summary = new Summary(List.of(30.0, 10.0, 20.0));
 
     assertEquals(20, summary.median());
@@ -17,12 +17,12 @@ class SummaryTest {
   }
 
   @Test
-  void shouldTakeTheMeanOfTheTwoInTheMiddle() {
+  void shouldAverageTheTwoMiddleValuesForAnEvenCount() {
     assertEquals(15, new Summary(List.of(10.0, 40.0, 20.0, 5.0)).median());
   }
 
   @Test
-  void shouldDivideRoundByRound() {
+  void shouldComputeRatiosPerRound() {
     var ours = new Summary(List.of(100.0, 50.0, 80.0));
     var theirs = new Summary(List.of(50.0, 25.0, 20.0));
 
@@ -30,7 +30,7 @@ class SummaryTest {
   }
 
   @Test
-  void shouldRefuseToSummariseNothing() {
+  void shouldRejectAnEmptyListOfRounds() {
     assertThrows(IllegalArgumentException.class, () -> new Summary(List.of()));
   }
 }

@@ -22,7 +22,7 @@ class FaultClusterIT {
   @TempDir Path directory = Path.of("");
 
   @Test
-  void shouldPutRightWhatIsLeftBehindAndTellWhatWasDown() throws Exception {
+  void shouldUndoRemainingFaultsAndReportNodesThatWereDown() throws Exception {
     try (var cluster = FaultCluster.start(directory)) {
       Eventually.until(LONG, "a whole cluster", () -> cluster.trouble().isEmpty());
       cluster.node(1).kill();

@@ -45,7 +45,7 @@ class FaultMixIT {
   Path directory = Path.of("");
 
   @Test
-  void shouldLoseNothingAndShowNothingWrong() throws Exception {
+  void shouldViolateNoGuaranteeUnderMixedFaults() throws Exception {
     boolean soak = Boolean.getBoolean("holdfast.soak");
     int seconds = Integer.getInteger("holdfast.faults.seconds", soak ? 120 : 20);
     long seed = Long.getLong("holdfast.faults.seed", System.nanoTime());

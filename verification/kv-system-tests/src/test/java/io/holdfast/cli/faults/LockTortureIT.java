@@ -46,7 +46,7 @@ class LockTortureIT {
   Path directory = Path.of("");
 
   @Test
-  void shouldLetNoStaleHolderThrough() throws Exception {
+  void shouldAcceptNoWriteFromAStaleHolderUnderFaults() throws Exception {
     try (var cluster = FaultCluster.start(directory);
         var counters = new GuardedCounters()) {
       Eventually.until(LONG, "a whole cluster", () -> cluster.trouble().isEmpty());

@@ -16,7 +16,7 @@ class MixClientTest {
 
   /** Only so is a watch held to account that is not told of it. */
   @Test
-  void shouldNoteTheRevisionOfADelete() {
+  void shouldRecordTheRevisionOfADelete() {
     long seed =
         LongStream.range(0, 10_000)
             .filter(each -> new Random(each).nextInt(100) == DELETE)

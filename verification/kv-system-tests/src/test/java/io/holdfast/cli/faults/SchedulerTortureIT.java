@@ -54,7 +54,7 @@ class SchedulerTortureIT {
   Path directory = Path.of("");
 
   @Test
-  void shouldRunEveryTickAsPromised() throws Exception {
+  void shouldKeepAtMostOnceAndAtLeastOnceGuaranteesUnderFaults() throws Exception {
     var said = new ArrayList<Said>();
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var jobs = Jobs.on(node.store());

@@ -59,7 +59,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseAValueThatComesBack() {
+  void shouldRejectAReadOfAnOverwrittenValue() {
     wrong(put("a", 1, 0, 1), put("b", 2, 0, 1), get("a", 1, 2, 3), get("b", 2, 4, 5));
     right(put("a", 1, 0, 1), put("b", 2, 0, 1), get("b", 2, 2, 3), get("b", 2, 4, 5));
   }
@@ -87,7 +87,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldLetAnUnknownWriteHappenLateOrNeverAndOnlyOnce() {
+  void shouldAllowAnIndeterminateWriteToApplyLateOrNeverButNotTwice() {
     right(put("a", 1, 0, 1), unknown("b", 2), get("a", 1, 20, 21), get("b", 2, 30, 31));
     right(put("a", 1, 0, 1), unknown("b", 2), get("a", 1, 20, 21));
     wrong(
@@ -104,7 +104,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseRevisionsThatAreNoOrder() {
+  void shouldRejectRevisionsThatAreOutOfOrder() {
     assertEquals(1, Revisions.violations(List.of(put("a", 1, 0, 1), put("b", 1, 2, 3))).size());
     assertEquals(1, Revisions.violations(List.of(put("a", 2, 0, 1), put("b", 1, 2, 3))).size());
     assertEquals(1, Revisions.violations(List.of(put("a", 1, 0, 1), get("b", 1, 2, 3))).size());
@@ -118,7 +118,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseWatchesThatSkipRepeatOrLie() {
+  void shouldRejectWatchesWithMissingRepeatedOrWrongEvents() {
     List<Op> history = List.of(put("a", 1, 0, 1), put("b", 2, 2, 3), put("c", 3, 4, 5));
     assertEquals(
         List.of(),
@@ -153,7 +153,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseAWatchThatMissedTheBeginning() {
+  void shouldRejectAWatchThatMissedItsFirstEvent() {
     List<Op> history = List.of(put("a", 1, 0, 1), putOfOther("b", 2, 2, 3));
     List<Event> late = List.of(new Event("other", 2, "b"));
 
@@ -162,7 +162,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseAWatchThatIsNeverToldOfADelete() {
+  void shouldRejectAWatchThatMissedADelete() {
     List<Op> history = List.of(put("a", 1, 0, 1), delete(2, 2, 3), putOfOther("b", 3, 4, 5));
     var first = new Event("k", 1, "a");
     var last = new Event("other", 3, "b");
@@ -177,7 +177,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseRevisionsOfDeletesThatAreNoOrder() {
+  void shouldRejectDeleteRevisionsThatAreOutOfOrder() {
     assertEquals(1, Revisions.violations(List.of(put("a", 2, 0, 1), delete(1, 2, 3))).size());
     assertEquals(
         1,
@@ -186,7 +186,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseANodeThatHasLostOrInvented() {
+  void shouldRejectANodeWithMissingOrUnexpectedValues() {
     List<Op> history = List.of(put("a", 1, 0, 1), op(Kind.PUT, "f", null, Outcome.FAIL, 0, 2, 3));
     assertEquals(List.of(), Kept.violations("n1", Map.of("k", "a"), history));
     assertEquals(1, Kept.violations("n1", Map.of(), history).size());
@@ -196,7 +196,7 @@ class HistoryTest {
 
   /** Histories of a real register, in which calls overlap, and answers get lost. */
   @Test
-  void shouldAcceptWhatARegisterShows() {
+  void shouldAcceptHistoriesOfALinearizableRegister() {
     for (int seed = 0; seed < 300; seed++) {
       List<Op> history = new Register(seed).history();
       assertEquals(List.of(), Linearizable.violations(history), "seed " + seed);

@@ -22,7 +22,7 @@ class LinearizableTest {
   private static final int MOMENTS = 12;
 
   @Test
-  void shouldSayWhatTryingEveryOrderSays() {
+  void shouldAgreeWithABruteForceSearch() {
     int wrong = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
       List<Op> history = history(new Random(seed));

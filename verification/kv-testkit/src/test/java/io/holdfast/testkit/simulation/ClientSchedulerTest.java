@@ -27,7 +27,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldLetTheClockGoOnDuringAPause() {
+  void shouldKeepTheClockRunningDuringAPause() {
     client.pause();
     world.advance(Duration.ofMillis(50));
 
@@ -49,7 +49,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldTakeTasksThatArriveDuringASuspension() {
+  void shouldQueueTasksSubmittedDuringASuspension() {
     client.suspend();
     client.execute(() -> ranAt.add(world.elapsed()));
     world.advance(Duration.ofMillis(5));
@@ -72,7 +72,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldRunNothingAfterItsDeath() {
+  void shouldRunNoTasksAfterBeingKilled() {
     recordAfter(Duration.ofMillis(10));
     client.kill();
     client.resume();
@@ -98,7 +98,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldShowAWallClockThatIsOff() {
+  void shouldApplyAWallClockOffset() {
     client.wallError(Duration.ofHours(-1));
 
     assertEquals(VirtualScheduler.EPOCH.minusSeconds(3600), client.clock().wallTime());

@@ -50,7 +50,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldReportAWriteThatHappenedAsIndeterminateWhenItsAnswerIsLost() {
+  void shouldReportAnAppliedWriteAsIndeterminateWhenItsReplyIsLost() {
     world.faults(faults(0, 0, 1, 0, 0));
 
     assertThrows(
@@ -60,7 +60,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldReportAWriteThatNeverHappenedAsIndeterminateWhenItIsLost() {
+  void shouldReportALostWriteAsIndeterminate() {
     world.faults(faults(1, 0, 0, 0, 0));
 
     assertThrows(
@@ -131,7 +131,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldRefuseRequestsHonestlyWhileNobodyLeads() {
+  void shouldRejectWritesAsUnavailableWhileThereIsNoLeader() {
     world.server().changeLeader(Duration.ofSeconds(1));
 
     assertThrows(
@@ -166,7 +166,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldLoseWhatIsSentWhileCutOff() {
+  void shouldDropRequestsSentWhileDisconnected() {
     client.disconnect();
     var answer = bucket.putAsync("k", VALUE, WriteOptions.DEFAULT).toCompletableFuture();
     world.time().advance(Duration.ofSeconds(10));

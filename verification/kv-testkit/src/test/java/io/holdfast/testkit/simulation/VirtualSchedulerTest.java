@@ -86,7 +86,7 @@ class VirtualSchedulerTest {
   }
 
   @Test
-  void shouldLetAFailureOfATaskOut() {
+  void shouldPropagateAnExceptionFromATask() {
     world.execute(
         () -> {
           throw new IllegalStateException("boom");

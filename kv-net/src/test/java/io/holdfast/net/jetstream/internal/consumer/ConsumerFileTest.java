@@ -65,7 +65,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldApplyALineOnlyToItsConsumer() throws Exception {
+  void shouldApplyAProgressRecordOnlyToItsOwnConsumer() throws Exception {
     ConsumerCheckpoint second = later(consumer("one", 0));
     file.append(List.of(consumer("one", 4).fullRecord(), second.progressRecord()));
     assertEquals(List.of(consumer("one", 4)), read());

@@ -195,7 +195,7 @@ class PushConsumerTest {
 
   @Test
   @Tag("W113")
-  void shouldKeepPendingAndDeliveredInBalance() throws Exception {
+  void shouldKeepTheSumOfPendingAndDeliveredConstant() throws Exception {
     for (int i = 0; i < 500; i++) {
       put("k" + i, 10);
     }
@@ -219,7 +219,7 @@ class PushConsumerTest {
 
   @Test
   @Tag("W116")
-  void shouldEndWithTheNewestOfEveryKeyUnderConcurrentWrites() throws Exception {
+  void shouldDeliverTheLatestValueOfEveryKeyUnderConcurrentWrites() throws Exception {
     for (int i = 0; i < 200; i++) {
       put("k" + i, 1);
     }

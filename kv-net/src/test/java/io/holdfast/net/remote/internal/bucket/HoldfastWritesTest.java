@@ -24,7 +24,7 @@ class HoldfastWritesTest {
     "10000, NORMAL, ALWAYS_ANSWERED",
     "500000, NORMAL, ALWAYS_ANSWERED"
   })
-  void shouldNeitherPreferNorResendALargeValue(int bytes, Call.Lane lane, Call.Effect effect) {
+  void shouldNeitherPrioritizeNorResendALargeValue(int bytes, Call.Lane lane, Call.Effect effect) {
     var calls = new ArrayList<Call>();
     CallSender sender =
         call -> {

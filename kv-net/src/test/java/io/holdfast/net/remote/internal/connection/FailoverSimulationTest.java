@@ -242,7 +242,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldReplaceAForgottenConnectionToASingleServer() {
+  void shouldReconnectWhenTheOnlyServerSilentlyDropsTheConnection() {
     simulate(
         "n1",
         servers -> servers.advertised = List.of(),

@@ -67,7 +67,7 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldMakeAnyPlainBucketOnAnyServer() {
+  void shouldAllowAPlainBucketOnAnOldServer() {
     var config = BucketConfig.builder("B").history(5).ttl(Duration.ofMinutes(1)).build();
 
     assertDoesNotThrow(() -> of("2.9.0").requireFor(config, "create bucket 'B'"));

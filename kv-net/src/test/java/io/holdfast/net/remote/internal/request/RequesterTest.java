@@ -72,7 +72,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldAnswerWithOneMessage() {
+  void shouldCompleteACallWithASingleRequest() {
     var outcome = make(Effect.ONCE);
 
     link.answer(0, "{\"seq\":7}");
@@ -207,7 +207,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldTryAgainAfterAPauseWhenTheServerDidNothing() {
+  void shouldRetryAfterABackoffOnATransientError() {
     var outcome = make(Effect.ONCE);
     link.answer(0, PASSING);
     scheduler.advance(Duration.ofMillis(200));
@@ -329,7 +329,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldRefuseMoreThanItsLimitInFlightButTheReservedLane() {
+  void shouldEnforceTheInFlightLimitExceptOnTheReservedLane() {
     var small = requester(1);
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     small.send(new Call("one", Lane.NORMAL, Effect.READ, left -> message));

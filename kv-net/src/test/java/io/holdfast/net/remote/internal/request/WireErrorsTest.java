@@ -81,7 +81,7 @@ class WireErrorsTest {
   }
 
   @Test
-  void shouldReadTheRevisionFound() {
+  void shouldParseTheActualRevisionFromAWrongSequenceError() {
     var wrong = new WireError(400, 10071, "wrong last sequence: 9");
 
     var ours = (WrongRevisionException) WireErrors.of(wrong, KEY);

@@ -46,7 +46,7 @@ class JRaftLogStorageTest {
   @TempDir private Path folder;
 
   @Test
-  void shouldNoteAnotherVoterBeforeItsEntryIsAcknowledgedAndAfterEveryRestart() {
+  void shouldClearSoleVoterOnAppendOfASecondVoterAndAfterARestart() {
     var sole = new SoleVoter(SELF, voters -> {});
     try (var disk = open()) {
       var log = new JRaftLogStorage(disk, new Unused(), sole);

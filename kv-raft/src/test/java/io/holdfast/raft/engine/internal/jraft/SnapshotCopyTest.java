@@ -213,7 +213,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldFinishAnOfferedSnapshotThatIsReplaced() throws Exception {
+  void shouldFinishCopyingASnapshotThatIsReplacedMidTransfer() throws Exception {
     var storage =
         new JRaftSnapshotStorage(leaders, new SoleVoter(PeerIds.of(LEADER), voters -> {}), LEADER);
     var original = leaders.latest().orElseThrow();
@@ -285,7 +285,7 @@ class SnapshotCopyTest {
 
   /** The engine waits for a copy that it has cancelled, under way as it may be. */
   @Test
-  void shouldEndAtOnceWhenItIsCancelledWhileTheLeaderIsSilent() throws Exception {
+  void shouldCancelImmediatelyWhenTheLeaderDoesNotRespond() throws Exception {
     var silent = new CompletableFuture<Void>();
     var client =
         (RaftClientService)

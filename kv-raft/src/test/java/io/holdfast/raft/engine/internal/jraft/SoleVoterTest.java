@@ -18,7 +18,7 @@ class SoleVoterTest {
   private final SoleVoter sole = new SoleVoter(SELF, voters -> {});
 
   @Test
-  void shouldHoldWhileEveryConfigurationIsThisNodeAlone() {
+  void shouldBeSoleVoterWhileEveryConfigurationHasOnlyThisNode() {
     sole.onConfiguration(List.of(SELF), null);
     sole.onConfiguration(List.of(SELF), List.of());
 
@@ -26,7 +26,7 @@ class SoleVoterTest {
   }
 
   @Test
-  void shouldEndPermanentlyOnceThereIsAnotherVoter() {
+  void shouldNeverBeSoleVoterAgainOnceAnotherVoterExisted() {
     sole.onConfiguration(List.of(SELF, OTHER), List.of(SELF));
     sole.onConfiguration(List.of(SELF), List.of());
 
@@ -34,21 +34,21 @@ class SoleVoterTest {
   }
 
   @Test
-  void shouldEndDuringAMembershipChange() {
+  void shouldNotBeSoleVoterDuringAMembershipChange() {
     sole.onConfiguration(List.of(SELF), List.of(SELF, OTHER));
 
     assertFalse(sole.isSoleVoter());
   }
 
   @Test
-  void shouldNotHoldForAnotherIncarnationOfThisNode() {
+  void shouldNotBeSoleVoterIfTheVoterIsAnotherIncarnation() {
     sole.onConfiguration(List.of(PeerIds.of(new Member(1, 1))), null);
 
     assertFalse(sole.isSoleVoter());
   }
 
   @Test
-  void shouldNotHoldWithoutVoters() {
+  void shouldNotBeSoleVoterWithoutVoters() {
     sole.onConfiguration(List.of(), null);
 
     assertFalse(sole.isSoleVoter());

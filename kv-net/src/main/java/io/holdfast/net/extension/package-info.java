@@ -1,6 +1,6 @@
 /**
- * The Holdfast wire extension ({@code docs/wire-extension.md}): its messages, the JSON codecs
- * shared by client and server, and the services that handle them.
+ * The Holdfast wire extension ({@code docs/contributing/wire-extension.md}): its messages, the JSON
+ * codecs shared by client and server, and the services that handle them.
  */
 @Internal
 @NullMarked

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates server error codes into exceptions. The codes are from {@code docs/wire-extension.md}
- * and the JetStream API's error list.
+ * Translates server error codes into exceptions. The codes are from {@code
+ * docs/contributing/wire-extension.md} and the JetStream API's error list.
  */
 public final class WireErrors {
   /** Represents a temporary "no responders" status. */

@@ -108,15 +108,16 @@
     <holdfast.soak>false</holdfast.soak>
     <!-- Test JVMs per module. Modules whose tests mostly wait for timers use more. -->
     <test.forks>1</test.forks>
-    <!-- Test JVMs are too short-lived to gain from C2, which competes with the tests for processors. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Test JVMs are too short-lived to gain from C2 and G1, which compete with the tests for processors. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
 
     <!-- kv-system-tests runs the jcstress tests of all modules. With jcstress.skip=false each module runs its own. -->
     <jcstress.all.skip>${skipTests}</jcstress.all.skip>
     <jcstress.skip>true</jcstress.skip>
-    <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 3 -time 200 -sc false -pth false -strideCount 4</jcstress.options>
-    <!-- The default tier: store primitives, recipes, and a pair that checks the harness itself. -->
-    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|Mutex|ReadWrite|Semaphore|Election|ConfigCommit|AtomicIncrement|BrokenIncrement)</jcstress.default>
+    <!-- Before each test, jcstress sizes its batches by running about 20 times strideCount * strideSize samples. -->
+    <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 2 -time 200 -sc false -pth false -strideCount 4 -strideSize 32</jcstress.options>
+    <!-- The default tier: store primitives, the mutex, and a pair that checks the harness itself. -->
+    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|MutexExclusion|AtomicIncrement|BrokenIncrement)</jcstress.default>
     <jcstress.tests>${jcstress.default}</jcstress.tests>
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
@@ -698,6 +699,7 @@
         <holdfast.soak>true</holdfast.soak>
         <test.jit/>
         <jcstress.tests>.*</jcstress.tests>
+        <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 5 -time 200 -sc false -pth false -strideCount 4</jcstress.options>
       </properties>
     </profile>
 

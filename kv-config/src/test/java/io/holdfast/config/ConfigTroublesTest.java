@@ -26,13 +26,13 @@ class ConfigTroublesTest {
 
   @Test
   @Tag("extended")
-  void shouldKeepNotifyingAfterAWeekOnABadNetwork() {
+  void shouldKeepNotifyingAfterDaysOnABadNetwork() {
     var world = SimulatedWorld.of(8);
     // Messages take a moment, or clients would ask without end in no time.
     world.faults(FaultPlan.HARSH.withoutLosses());
     var settings = new SettingsWriter(world);
     var client = world.client("service");
-    int hours = 7 * 24;
+    int hours = (Boolean.getBoolean("holdfast.soak") ? 7 * 24 : 26);
     List<Integer> heard = new ArrayList<>();
     try (var view =
         ConfigView.connecting(

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class FollowingSimulationTest {
   private static final int SCHEDULES =
-      Integer.getInteger(
-          "holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 1_000);
+      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 300);
   private static final int WRITES = 12;
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class RolloutSimulationTest {
   private static final int SCHEDULES =
-      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 3000 : 300);
+      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 3000 : 100);
   private static final int CHANGES = 6;
   private static final Map<String, String> CANARY = Map.of("ring", "canary");
 

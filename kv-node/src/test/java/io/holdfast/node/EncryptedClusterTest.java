@@ -105,8 +105,7 @@ class EncryptedClusterTest {
   }
 
   @Test
-  void shouldListenBeyondLoopbackOnlyWithTlsOrInInsecureMode()
-      throws Exception {
+  void shouldListenBeyondLoopbackOnlyWithTlsOrInInsecureMode() throws Exception {
     int port;
     try (var free = new ServerSocket(0)) {
       port = free.getLocalPort();

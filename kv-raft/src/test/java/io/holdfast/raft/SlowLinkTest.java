@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.LinkedGroup.Asked;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import io.holdfast.testkit.internal.FaultProxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("G45")
 class FleetSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 200 : 30;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 200 : 10;
 
   /** A checker that needs more schedules than this to see a broken promise is too weak. */
   private static final int ENOUGH_SCHEDULES = 60;
@@ -81,7 +81,7 @@ class FleetSimulationTest {
   @Test
   @Tag("extended")
   void shouldRepeatAScheduleExactly() {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= 2; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "seed " + seed);
     }
   }

@@ -59,15 +59,16 @@ class JobMetersTest {
   }
 
   @Test
-  void shouldShowHowLateARunBegan() {
+  void shouldRecordHowLateARunStarted() {
     run(
         (scheduler, run, authority) ->
-            TimedWork.start(scheduler, Duration.ofSeconds(1), run, done -> {}),
-        Duration.ofSeconds(70));
+            TimedWork.start(scheduler, Duration.ofSeconds(70), run, done -> {}),
+        Duration.ofSeconds(135));
 
+    // The first run starts on time, and delays the second by 10 s.
     var lateness = registry.get("holdfast.job.lateness").timer();
-    assertEquals(1, lateness.count());
-    assertEquals(0, lateness.totalTime(TimeUnit.SECONDS));
+    assertEquals(2, lateness.count());
+    assertEquals(10, lateness.totalTime(TimeUnit.SECONDS));
   }
 
   @Test

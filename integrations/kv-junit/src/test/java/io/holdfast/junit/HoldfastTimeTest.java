@@ -64,7 +64,8 @@ class HoldfastTimeTest {
   }
 
   @Test
-  void shouldAdvanceAutomaticallySoThatAnAcquireTimesOut(KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
+  void shouldAdvanceAutomaticallySoThatAnAcquireTimesOut(
+      KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
     try (var held = locks.mutex("a").acquire(LONG);
         var others = Locks.on(store, LocksOptions.on(time))) {
       var second = others.mutex("a");

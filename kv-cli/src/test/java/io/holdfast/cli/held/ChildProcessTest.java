@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChildProcessTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldKillADescendantOrphanedByTheTerminationSignal(boolean secondCaller, @TempDir Path folder)
-      throws Exception {
+  void shouldKillADescendantOrphanedByTheTerminationSignal(
+      boolean secondCaller, @TempDir Path folder) throws Exception {
     Path pid = Files.createFile(folder.resolve("pid"));
     Path script =
         Files.writeString(folder.resolve("worker"), "trap '' TERM; echo $$ >\"$1\"; exec sleep 50");

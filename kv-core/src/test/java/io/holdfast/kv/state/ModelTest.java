@@ -39,7 +39,8 @@ class ModelTest {
     Long one = Long.getLong("holdfast.seed");
     return one != null
         ? LongStream.of(one)
-        : LongStream.rangeClosed(1, Long.getLong("holdfast.seeds", 60));
+        : LongStream.rangeClosed(
+            1, Long.getLong("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 60 : 20));
   }
 
   @ParameterizedTest

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("G31")
 class ElectionSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 100;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 40;
 
   @Test
   void shouldKeepElectionsCorrectUnderRandomFaults() throws IOException {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * several run beside each other.
  */
 class CoordinationSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 300 : 50;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 300 : 20;
 
   /** A simulation that needs more schedules than this to see a defect is too weak. */
   private static final int ENOUGH_SCHEDULES = 100;

@@ -90,16 +90,15 @@ class ExhaustiveFaultTest {
           }
         };
 
-    long found =
+    boolean found =
         choices(20, 1).stream()
             .map(
                 faults ->
                     FaultScenario.run(
                         SimulatedWorld.of(1), faults, withoutOwners, Backend.HOLDFAST))
-            .filter(run -> !run.violations().isEmpty())
-            .count();
+            .anyMatch(run -> !run.violations().isEmpty());
 
-    assertTrue(found > 0, "no run noticed");
+    assertTrue(found, "no run noticed");
   }
 
   /** All ways to have up to {@code most} faults among the first {@code requests}. */

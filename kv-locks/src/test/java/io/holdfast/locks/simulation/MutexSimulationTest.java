@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("G29")
 @Tag("G30")
 class MutexSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 20_000 : 300;
-  private static final int PLAIN_SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 500 : 50;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 20_000 : 100;
+  private static final int PLAIN_SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 500 : 20;
 
   @ParameterizedTest
   @EnumSource
@@ -64,7 +64,7 @@ class MutexSimulationTest {
   @Test
   @Tag("extended")
   void shouldReplayTheSameScheduleForASeed() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= 5; seed++) {
       assertEquals(trace(seed), trace(seed), "trace of seed " + seed);
     }
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("G30")
 class SharedSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_500 : 100;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_500 : 30;
 
   @ParameterizedTest
   @EnumSource

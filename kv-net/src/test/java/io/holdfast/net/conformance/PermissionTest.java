@@ -128,8 +128,8 @@ class PermissionTest {
         "ALL|a.service.of.somebody|",
       })
   @Tag("W29")
-  void shouldPermitEachRequestOnlyWithTheRequiredBucketRight(String least, String subject, String body)
-      throws IOException {
+  void shouldPermitEachRequestOnlyWithTheRequiredBucketRight(
+      String least, String subject, String body) throws IOException {
     String text = body == null ? "" : body.replace('\'', '"');
     boolean names = subject.contains("#");
     for (BucketRight right : BucketRight.values()) {

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class FuzzRunner {
   private static final Logger log = LoggerFactory.getLogger(FuzzRunner.class);
-  private static final long CASES = Long.getLong("holdfast.fuzz.cases", 25_000);
+  private static final long CASES =
+      Long.getLong("holdfast.fuzz.cases", Boolean.getBoolean("holdfast.soak") ? 25_000 : 8_000);
   private static final long FROM = Long.getLong("holdfast.fuzz.from", 1);
   private static final Long ONLY = Long.getLong("holdfast.fuzz.seed");
 

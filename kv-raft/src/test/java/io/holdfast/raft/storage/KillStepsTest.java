@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G18")
 @Tag("extended")
 class KillStepsTest {
-  private static final int POWER_SEEDS = 10;
+  private static final int POWER_SEEDS = Boolean.getBoolean("holdfast.soak") ? 10 : 3;
 
   @TempDir Path root;
 

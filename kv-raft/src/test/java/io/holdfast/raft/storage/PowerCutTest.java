@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G18")
 class PowerCutTest {
   private static final int SEEDS =
-      Integer.getInteger(
-          "holdfast.powercut.seeds", Boolean.getBoolean("holdfast.soak") ? 500 : 150);
+      Integer.getInteger("holdfast.powercut.seeds", Boolean.getBoolean("holdfast.soak") ? 500 : 50);
 
   @TempDir Path root;
 

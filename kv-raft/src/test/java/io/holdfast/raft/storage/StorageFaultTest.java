@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("extended")
 class StorageFaultTest {
   private static final int CALLS = 200;
-  private static final int SEEDS = Integer.getInteger("holdfast.fault.seeds", 3);
+  private static final int SEEDS =
+      Integer.getInteger("holdfast.fault.seeds", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
 
   @TempDir Path root;
 

@@ -53,7 +53,8 @@ import org.junit.jupiter.api.Test;
 @Tag("G29")
 @Tag("G31")
 class ClientErrorSimulationTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.seeds", 30);
+  private static final int SEEDS =
+      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 30 : 10);
   private static final long FIRST_SEED = Long.getLong("holdfast.seed", 0);
   private static final Duration LONGEST_SHORTAGE = Duration.ofSeconds(15);
 

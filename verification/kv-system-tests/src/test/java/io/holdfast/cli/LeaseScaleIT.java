@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures many leases and a large group on three node processes; see docs/leases.md. */
+/**
+ * Measures many leases and a large group on three node processes; see docs/contributing/recipes.md.
+ */
 @Tag("soak")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LeaseScaleIT {

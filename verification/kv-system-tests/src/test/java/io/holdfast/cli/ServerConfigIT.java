@@ -249,6 +249,23 @@ class ServerConfigIT {
     }
   }
 
+  /** Each source names a regular file, so the server exits and reports the path that it chose. */
+  @Test
+  void shouldPreferAFlagToTheEnvironmentAndTheEnvironmentToTheFile() throws Exception {
+    Path inFile = Files.createFile(folder.resolve("in-file"));
+    Path inEnvironment = Files.createFile(folder.resolve("in-environment"));
+    Path inFlag = Files.createFile(folder.resolve("in-flag"));
+    String config = config("jetstream { store_dir: '" + inFile + "' }\n").toString();
+    var environment = Map.of("HOLDFAST_DATA", inEnvironment.toString());
+
+    Ended withoutFlag = holdfast(environment, "", "server", "--port=0", "--config", config);
+    Ended withFlag =
+        holdfast(environment, "", "server", "--port=0", "--config", config, "--data=" + inFlag);
+
+    assertTrue(withoutFlag.errors().contains(inEnvironment.toString()), withoutFlag.errors());
+    assertTrue(withFlag.errors().contains(inFlag.toString()), withFlag.errors());
+  }
+
   @Test
   void shouldExitWithTwoForAnInvalidFileAndSevenForAnUnreadableOne() throws Exception {
     Ended wrong = server(config("\nprot: 1\n"));

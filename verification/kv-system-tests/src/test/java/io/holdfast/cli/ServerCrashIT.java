@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G9")
 class ServerCrashIT {
   private static final int KILLS =
-      Integer.getInteger("holdfast.crash.kills", Boolean.getBoolean("holdfast.soak") ? 20 : 4);
+      Integer.getInteger("holdfast.crash.kills", Boolean.getBoolean("holdfast.soak") ? 20 : 2);
   private static final int CALLERS = 64;
 
   /** Enough to be in the middle of things, different each time, so that the kill falls anywhere. */

@@ -74,6 +74,10 @@ public final class TestAuthority {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.add("-J-XX:TieredStopAtLevel=1"); // Too short-lived to gain from C2.
+    // The password protects nothing, and deriving keys from it takes most of keytool's time.
+    for (String use : List.of("keyPbe", "certPbe", "mac")) {
+      command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
+    }
     command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", subject));
     command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "1"));
     command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));

@@ -98,7 +98,8 @@ class ProblemsTest {
     "FOLLOWER, false, false, 0, node-down",
     "JOINING, false, false, 0, node-changing"
   })
-  void shouldDeriveNodeProblemsFromTheClusterStatus(Role role, boolean up, boolean ready, long applied, String expected) {
+  void shouldDeriveNodeProblemsFromTheClusterStatus(
+      Role role, boolean up, boolean ready, long applied, String expected) {
     var problems = new Problems();
     problems.checkNodes(
         new ClusterStatus(

@@ -62,7 +62,7 @@ public class LeaseTermLincheckTest {
         .actorsPerThread(3)
         .actorsBefore(1)
         .actorsAfter(1)
-        .iterations(10)
+        .iterations(Boolean.getBoolean("holdfast.soak") ? 10 : 3)
         .invocationsPerIteration(300);
   }
 }

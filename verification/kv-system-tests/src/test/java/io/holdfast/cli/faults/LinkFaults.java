@@ -1,7 +1,7 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.internal.FaultProxy;
 import io.holdfast.cli.faults.Fault.Injected;
+import io.holdfast.testkit.internal.FaultProxy;
 import java.util.concurrent.TimeUnit;
 
 /** What is done to the ways between nodes. Stateless. */

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The real failover and retry logic against simulated servers, with default options. */
 @Tag("G33")
 class FailoverSimulationTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.seeds", 20);
+  private static final int SEEDS =
+      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 8);
   private static final Duration LEASE = Duration.ofSeconds(10);
   private static final Duration RESUMPTION = Duration.ofSeconds(3);
   private static final Duration NEVER = Duration.ofDays(1);

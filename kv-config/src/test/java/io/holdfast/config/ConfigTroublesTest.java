@@ -32,7 +32,7 @@ class ConfigTroublesTest {
     world.faults(FaultPlan.HARSH.withoutLosses());
     var settings = new SettingsWriter(world);
     var client = world.client("service");
-    int hours = (Boolean.getBoolean("holdfast.soak") ? 7 * 24 : 26);
+    int hours = Boolean.getBoolean("holdfast.soak") ? 7 * 24 : 26;
     List<Integer> heard = new ArrayList<>();
     try (var view =
         ConfigView.connecting(

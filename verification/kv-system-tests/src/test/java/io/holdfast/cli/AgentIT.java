@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AgentIT {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:4280";
+  private static final int INCREMENTS = Boolean.getBoolean("holdfast.soak") ? 20 : 5;
   private static final String TOKEN = "\\d{19}\\.\\d{19}";
 
   @TempDir Path directory;
@@ -234,10 +235,10 @@ class AgentIT {
     for (String worker : List.of("python", "node", "go", "java")) {
       Eventually.until(
           LONG,
-          "20 more increments by " + worker,
+          INCREMENTS + " more increments by " + worker,
           () ->
               counter.totals().writes().getOrDefault(worker, 0)
-                  >= before.getOrDefault(worker, 0) + 20);
+                  >= before.getOrDefault(worker, 0) + INCREMENTS);
     }
   }
 

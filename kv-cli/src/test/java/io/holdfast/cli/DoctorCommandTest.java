@@ -143,7 +143,7 @@ class DoctorCommandTest {
 
   /** There is no peer to heal from, and an attempt must not look like one that worked. */
   @Test
-  void shouldRefuseToHealASingleNode() {
+  void shouldRejectTheHealOptionOnAStandaloneServer() {
     assertEquals(ExitCode.USAGE, run("server", "--heal", "--data", data.toString()));
 
     String said = err.toString(StandardCharsets.UTF_8);

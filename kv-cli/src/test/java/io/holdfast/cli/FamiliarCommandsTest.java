@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Commands and words that users know from other tools. */
 class FamiliarCommandsTest {
   @Test
-  void shouldAcceptTheNamesOfTheNatsCommand() {
+  void shouldAcceptTheSubcommandNamesOfTheNatsCli() {
     try (var kv = new CommandsOnAServer("kv")) {
       kv.done("add", "b", "--ttl", "2m");
       kv.done("put", "b", "one", "1");
@@ -50,7 +50,8 @@ class FamiliarCommandsTest {
 
   @ParameterizedTest
   @CsvSource({"kv, set, put", "kv, remove, del", "config, put, set", "config, log, history"})
-  void shouldSuggestTheCommandWithThatMeaning(String group, String typed, String meant) {
+  void shouldSuggestTheRightSubcommandWhenASynonymIsTyped(
+      String group, String typed, String meant) {
     try (var commands = new CommandsOnAServer(group)) {
       assertEquals(ExitCode.USAGE, Holdfast.run(group, typed, "b"));
       assertTrue(commands.errors().contains("did you mean '" + meant + "'?"), commands::errors);

@@ -28,7 +28,7 @@ class JobCommandTest {
   }
 
   @Test
-  void shouldPauseAJobRunItByHandAndResumeIt() throws Exception {
+  void shouldPauseAndResumeAJobAndAllowATriggerWhilePaused() throws Exception {
     assertEquals("", job.done("ls"));
     job.refused(ExitCode.REFUSED, "job 'report' is unknown", "trigger", "report");
     jobs.start(Job.every("report", Duration.ofDays(300), run -> {}));
@@ -68,7 +68,7 @@ class JobCommandTest {
   }
 
   @Test
-  void shouldNotCreateABucket() throws Exception {
+  void shouldNotCreateABucketWhenQueryingJobs() throws Exception {
     assertEquals("", job.done("ls"));
     job.refused(ExitCode.REFUSED, "job 'report' is unknown", "status", "report");
     assertEquals(List.of(), jobs.statuses());

@@ -57,7 +57,7 @@ class KvCommandTest {
 
   /** As NATS does, so that whoever watches hears of it. */
   @Test
-  void shouldWriteAMarkerWhenDeletingAMissingKey() {
+  void shouldWriteADeleteMarkerEvenIfTheKeyIsMissing() {
     done("add", "b");
 
     assertEquals("1\n", done("del", "b", "never"));
@@ -149,7 +149,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldChangeOnlyTheSettingsThatAreNamed() {
+  void shouldEditOnlyTheSpecifiedBucketSettings() {
     done("add", "b", "--history", "3", "--max-value", "64K", "--description", "mine");
     done("put", "b", "k", "1");
     done("put", "b", "k", "2");
@@ -192,7 +192,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldExitWithOneWhenRefused() {
+  void shouldExitWithCode1WhenTheStoreRejectsARequest() {
     done("add", "b");
     done("put", "b", "k", "v");
 
@@ -204,7 +204,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldExitWithTwoWhenTheCommandLineIsWrong() {
+  void shouldExitWithCode2WhenTheCommandLineIsInvalid() {
     done("add", "b");
 
     refused(ExitCode.USAGE, "two..dots", "put", "b", "two..dots", "v");
@@ -251,7 +251,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldCopyABucketOnlyOnce() {
+  void shouldCopyABucketButRejectANonEmptyDestination() {
     done("add", "b");
     done("put", "b", "k", "1");
     done("put", "b", "k", "2");
@@ -264,7 +264,7 @@ class KvCommandTest {
   }
 
   @Test
-  void shouldWarnThatACopyHasOtherFencingTokens() throws Exception {
+  void shouldWarnThatFencingTokensDoNotCarryOverToACopiedBucket() throws Exception {
     try (var locks = Locks.on(kv.store())) {
       locks.mutex("a").tryAcquire().orElseThrow().close();
     }

@@ -74,7 +74,7 @@ class LockCommandTest {
   }
 
   @Test
-  void shouldCoverReadWriteLocksAndSemaphores() throws Exception {
+  void shouldListAndEvictHoldersOfReadWriteLocksAndSemaphores() throws Exception {
     var writer = locks.readWriteLock("prices").writeLock().acquire(LONG);
     var first = locks.semaphore("exports", 2).acquire(LONG);
     var second = locks.semaphore("exports", 2).acquire(LONG);
@@ -95,7 +95,7 @@ class LockCommandTest {
   }
 
   @Test
-  void shouldNotCreateABucket() throws Exception {
+  void shouldNotCreateABucketWhenQueryingLocksOrElections() throws Exception {
     assertEquals("", lock.done("ls"));
     lock.done("why", "orders");
     lock.refused(ExitCode.REFUSED, "nobody holds", "evict", "orders");

@@ -89,7 +89,7 @@ class NodeRepairsTest {
   /** These faults need a full or slow disk, so the status of the nodes is made up. */
   @Test
   @Repairs({Kind.NODE_NOT_READY, Kind.NODE_LAGGING, Kind.NODE_SLOW_DISK})
-  void shouldOfferAWorkingCheckForAnImpairedNode() throws Exception {
+  void shouldSuggestACommandThatSucceedsForEachNodeProblem() throws Exception {
     var problems = new Problems();
     problems.checkNodes(
         new ClusterStatus(
@@ -113,7 +113,7 @@ class NodeRepairsTest {
 
   @Test
   @Repairs(Kind.LOCK_DELAY)
-  void shouldEndALongLockDelayWithARecovery() throws Exception {
+  void shouldClearThePostRestoreLockDelayWithTheRecoverCommand() throws Exception {
     Path backup = directory.resolve("backup");
     Path data = directory.resolve("data");
     HoldfastNode old = start(HoldfastNode.builder().memory());

@@ -33,7 +33,7 @@ class RepairsTest {
   }
 
   @Test
-  void shouldDocumentEveryKindInItsOwnRow() throws Exception {
+  void shouldDocumentEveryProblemKindInTheConsoleGuide() throws Exception {
     String page = Files.readString(Path.of("../docs/console.md"));
     var undocumented = EnumSet.allOf(Kind.class);
     undocumented.removeIf(kind -> page.contains("\n| `" + kind.id() + "` | "));

@@ -64,7 +64,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void shouldWriteValidPrivateFilesOnce() throws IOException {
+  void shouldGenerateValidOwnerOnlyClusterFilesAndNeverOverwriteThem() throws IOException {
     String printed = run(0, "cluster init --dir DIR");
     String key = Files.readString(directory.resolve("ca.key"));
     assertFalse(printed.contains(password()), printed);
@@ -95,7 +95,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void shouldLetTheApplicationUseEveryRecipe() throws Exception {
+  void shouldPermitTheGeneratedUserToUseLocksElectionsGroupsJobsAndConfig() throws Exception {
     run(0, "cluster init --dir DIR --app orders 127.0.0.1");
     Files.move(directory.resolve("orders.properties"), directory.resolve("app.properties"));
     String users = Files.readString(directory.resolve("n1/users.conf"));
@@ -132,7 +132,7 @@ class SecuredClusterTest {
   }
 
   @Test
-  void shouldShowTheApplicationItsOwnJobsAndSettings() throws Exception {
+  void shouldInspectOnlyTheApplicationUsersBucketsInStatusAndJobCommands() throws Exception {
     run(0, "cluster init --dir DIR 127.0.0.1");
     Files.writeString(directory.resolve("password"), password());
     try (var node = start("n1/users.conf")) {

@@ -54,7 +54,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldFindNothingAndCreateNothingInAnEmptyStore() throws Exception {
+  void shouldReportNoProblemsAndCreateNoBucketsInAnEmptyStore() throws Exception {
     assertEquals("no problems\n", status.done("--timeout=20s"));
     assertEquals(List.of(), status.store().buckets());
     status.refused(ExitCode.REFUSED, "bucket 'typo' does not exist", "--bucket=typo");
@@ -72,7 +72,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs(Kind.DEADLOCK)
-  void shouldEndADeadlockBetweenKindsOfLock() throws Exception {
+  void shouldSuggestAFixForADeadlockBetweenAMutexAndAReadWriteLock() throws Exception {
     var one = Executors.newSingleThreadExecutor();
     var other = Executors.newSingleThreadExecutor();
     try (var locks = Locks.on(status.store(), options -> options.bucket("team"))) {
@@ -122,7 +122,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs(Kind.PARTITION_NO_OWNER)
-  void shouldReportPartitionsWithoutAnOwnerUntilTheirSetIsForgotten() throws Exception {
+  void shouldReportUnownedPartitionsUntilThePartitionSetIsRemoved() throws Exception {
     try (var partitions =
         Partitions.on(status.store(), options -> options.bucket("partitions-orders"))) {
       var worker =
@@ -142,7 +142,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs({Kind.JOB_FAILING, Kind.JOB_NO_PROCESS})
-  void shouldReportAFailingJobAndOneWithoutAProcess() throws Exception {
+  void shouldReportJobsThatFailOrThatNoProcessRuns() throws Exception {
     var broken = new AtomicBoolean(true);
     try (var jobs = Jobs.on(status.store(), options -> options.bucket("jobs-orders"))) {
       jobs.start(
@@ -171,7 +171,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs({Kind.JOB_OVER_LIMIT, Kind.JOB_MISSED})
-  void shouldReportARunThatIgnoresItsTimeLimitAndThenItsLostResult() throws Exception {
+  void shouldReportAHungJobAsOverItsTimeLimitAndAsMissedAfterARestart() throws Exception {
     var hang = new CompletableFuture<Void>();
     try {
       try (var jobs = Jobs.on(status.store(), options -> options.closeTimeout(Duration.ZERO))) {
@@ -206,7 +206,7 @@ class StatusCommandTest {
   /** A tick is overdue after 30 s, so this checks the buckets at a later time. */
   @Test
   @Repairs(Kind.JOB_OVERDUE)
-  void shouldShowAJobThatTheLeaderDoesNotDefine() throws Exception {
+  void shouldReportAJobAsOverdueWhenTheLeaderNoLongerDefinesIt() throws Exception {
     try (var earlier = Jobs.on(status.store())) {
       earlier.start(Job.every("retired", Duration.ofDays(1), run -> {}));
       Eventually.until(LONG, "the job", () -> earlier.statuses().size() == 1);
@@ -246,7 +246,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs(Kind.LOCK_FOREIGN)
-  void shouldRemoveAForeignKeyThatBlocksAWaiter() throws Exception {
+  void shouldSuggestAFixForAManuallyWrittenKeyThatBlocksALock() throws Exception {
     try (var locks = Locks.on(status.store())) {
       locks.mutex("door").acquire(LONG).close();
       status.store().bucket(Locks.BUCKET).put("lock.door", "by hand");
@@ -260,7 +260,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs(Kind.ELECTION_NO_LEADER)
-  void shouldListAnElectionWhoseFirstCandidateHangs() throws Exception {
+  void shouldReportALeaderlessElectionWhenTheFirstCandidateHangs() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.of("leaders"));
     var lease = new LeaseRef("lease.1", bucket.put("lease.1", "hung"));
     var ticket = new LockRecord("a".repeat(32), lease, "hung", Bytes.EMPTY, Purpose.ELECTION);
@@ -277,7 +277,7 @@ class StatusCommandTest {
 
   @Test
   @Repairs(Kind.ROLLOUT_WITHDRAWN)
-  void shouldDiscardAWithdrawnChange() throws Exception {
+  void shouldSuggestAFixForAWithdrawnConfigRollout() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     bucket.put("port", "25");
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
@@ -316,7 +316,7 @@ class StatusCommandTest {
   public record Mail(String host, int port) {}
 
   @Test
-  void shouldRollBackARejectedKeyThatIsNotTheFirstOfItsChange() throws Exception {
+  void shouldSuggestRollingBackOnlyTheRejectedKeyOfAMultiKeyChange() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     ConfigWriter.on(bucket)
         .edit()
@@ -337,7 +337,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldRollBackPastSeveralRejectedValues() throws Exception {
+  void shouldSuggestRollingBackToTheLastValidValueAfterSeveralRejections() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     bucket.put("parallel", "10");
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
@@ -353,7 +353,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldRollBackTheFirstValueOfASettingToItsDefault() throws Exception {
+  void shouldSuggestRevertingToTheDefaultWhenASettingsFirstValueIsRejected() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("parallel", 1);
@@ -367,7 +367,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldAskForAValueIfTheAcceptedOneHasLeftTheHistory() throws Exception {
+  void shouldSuggestSettingANewValueIfTheHistoryHasNoValidValue() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(2).build());
     bucket.put("mail.host", "smtp");
     bucket.put("mail.port", "25");
@@ -385,7 +385,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldAskForAValueIfTheInstanceStartedAfterTheRejectedOne() throws Exception {
+  void shouldSuggestSettingANewValueIfTheInstanceNeverSawAValidValue() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     bucket.put("port", "25");
     bucket.put("port", "many");

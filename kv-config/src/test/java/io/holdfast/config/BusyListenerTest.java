@@ -43,7 +43,7 @@ class BusyListenerTest {
   }
 
   @Test
-  void shouldDropValuesThatCancelOut() {
+  void shouldNotNotifyAValueListenerOfAChangeUndoneWhileItWasBusy() {
     value.onChange((before, after) -> called(before + ">" + after, "2", "1"));
     expect("0>1");
   }
@@ -60,13 +60,13 @@ class BusyListenerTest {
   }
 
   @Test
-  void shouldDropDiffsThatCancelOut() {
+  void shouldNotNotifyADiffListenerOfAChangeUndoneWhileItWasBusy() {
     view.onChange("a", diff -> called(text(diff), "2", "1"));
     expect(">1");
   }
 
   @Test
-  void shouldReportTheLatestRejectionBeforeTheValueThatFollowedIt() {
+  void shouldDeliverOnlyTheLatestRejectionAndThenTheLatestValue() {
     value.onChange((before, after) -> called(before + ">" + after, "2", "bad", "worse", "5"));
     value.onRejection(rejection -> called("rejected " + rejection.revision()));
     expect("0>1", "rejected 4", "1>5");

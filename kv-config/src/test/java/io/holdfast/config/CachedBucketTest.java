@@ -106,7 +106,7 @@ class CachedBucketTest {
 
   /** Its answer is on the way while the key changes. */
   @Test
-  void shouldNotRememberAReadThatBeganBeforeAChange() {
+  void shouldNotCacheAValueThatChangedWhileBeingRead() {
     put("1");
     settle();
     var early = cached.getAsync("k");

@@ -21,7 +21,7 @@ class CodecTest {
   }
 
   @Test
-  void shouldReadTheUsualTypes() {
+  void shouldParseTextNumbersBooleansEnumsAndLists() {
     assertEquals(" as it stands\n", read(Codec.text(), " as it stands\n"));
     assertEquals(-7L, read(Codec.integer(), " -7\n"));
     assertEquals(7, read(Codec.of(int.class), "7"));

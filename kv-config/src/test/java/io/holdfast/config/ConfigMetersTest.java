@@ -68,7 +68,7 @@ class ConfigMetersTest {
   }
 
   @Test
-  void shouldShowThatItsBucketIsGone() {
+  void shouldSetTheStaleGaugeWhenTheBucketIsDeleted() {
     get(view.readyAsync(Duration.ofSeconds(30)));
 
     get(store.deleteBucketAsync("settings"));

@@ -46,7 +46,7 @@ class ConfigViewTest {
 
   /** No marker tells of the expiry, and each listing is overtaken by what the watch tells. */
   @Test
-  void shouldForgetAnExpiredKeyAlthoughOthersKeepChanging() {
+  void shouldRemoveAnExpiredKeyWhileOtherKeysKeepChanging() {
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofMillis(50), world.time);
     var view = world.ready(ConfigView.on(listings.bucket(), world.options()));
     var soonOver = WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2));
@@ -63,7 +63,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldNotListAgainForChangesFromTheWatch() {
+  void shouldApplyWatchEventsWithoutReloadingTheBucket() {
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofSeconds(1), world.time);
     var view = world.ready(ConfigView.on(listings.bucket(), world.options()));
     world.time.advance(Duration.ofSeconds(3));
@@ -94,7 +94,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldFollowItsKey() {
+  void shouldUpdateAValueWhenItsKeyChangesOrIsDeleted() {
     var view = world.view();
     var limit = view.value("limit", Codec.integer(), 1L);
     var changes = new ArrayList<String>();
@@ -113,7 +113,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldKeepTheOldValueAndReportABadOne() {
+  void shouldKeepTheLastValidValueAndReportAnInvalidUpdate() {
     var view = world.view();
     var limit = view.value("limit", Codec.integer().checked(n -> n > 0, "greater than 0"), 1L);
     long good = put("limit", "7");
@@ -213,7 +213,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldFollowTheOtherValuesWhenOneCannotBeCompared() {
+  void shouldUpdateOtherValuesWhenOneValuesEqualsMethodThrows() {
     var view = world.view();
     view.value("first", Codec.text().then(Touchy::new), new Touchy(""));
     var second = view.value("second", 0);
@@ -269,7 +269,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldFailReadyWaitersWhenTheViewIsClosed() {
+  void shouldFailAPendingWaitForReadinessWhenTheViewIsClosed() {
     var view = ConfigView.on(bucket, world.options());
     var loaded = view.readyAsync(Duration.ofHours(1)).toCompletableFuture();
     view.close();
@@ -320,7 +320,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldKeepItsValuesWhenTheBucketIsDeletedAndFollowTheNewOne() {
+  void shouldServeOldValuesUntilADeletedBucketIsRecreated() {
     var view = world.view();
     var limit = view.value("limit", Codec.integer(), 1L);
     put("limit", "7");

@@ -33,7 +33,7 @@ class ConfigWriterTest {
   record Inner(TimeUnit unit, boolean on) {}
 
   @Test
-  void shouldWriteARecordThatReadsBackUnchanged() {
+  void shouldRoundTripAJavaRecordThroughTheBucket() {
     var limits =
         new Limits(
             7,
@@ -56,7 +56,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldShowAnEditAsOneChange() {
+  void shouldDeliverAMultiKeyEditAsOneChange() {
     world.put("old", "1");
     var diffs = new ArrayList<String>();
     world.view().onChange(">", diff -> diffs.add(diff.changes().toString()));
@@ -81,7 +81,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldReadOnlyCurrentValues() {
+  void shouldNotReadTheHistoryForASnapshotOrPreview() {
     long first = world.put("a", "1");
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ZERO, world.time);
     var present = ConfigWriter.on(listings.bucket());

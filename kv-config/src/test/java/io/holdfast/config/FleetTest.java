@@ -118,7 +118,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldRemoveAClosedInstanceAtOnceAndACrashedOneSoon() {
+  void shouldUnlistAClosedInstanceAtOnceAndACrashedInstanceAfterItsTtl() {
     var closed = start(first, "closed");
     start(second, "died");
     world.time().advance(SOON);

@@ -24,7 +24,7 @@ class FollowingSimulationTest {
   private static final int WRITES = 12;
 
   @Test
-  void shouldShowWholeTransactionsInOrderUpToTheLatest() {
+  void shouldApplyTransactionsAtomicallyAndInOrderUnderRandomFaults() {
     Long single = Long.getLong("holdfast.seed");
     long last = single == null ? SCHEDULES : single;
     LongStream.rangeClosed(single == null ? 1 : single, last)

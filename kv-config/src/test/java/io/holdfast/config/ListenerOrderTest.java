@@ -36,7 +36,7 @@ class ListenerOrderTest {
   }
 
   @Test
-  void shouldNotNotifyAListenerOfTheChangeThatRegisteredIt() throws Exception {
+  void shouldNotDeliverAChangeToAListenerAddedDuringThatChange() throws Exception {
     try (var threads = ThreadScheduler.create("listener-order");
         var store = InMemoryStore.open(threads);
         var view =

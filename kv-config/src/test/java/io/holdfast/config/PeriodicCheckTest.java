@@ -56,7 +56,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldConfirmAnIdleBucketWithoutListingIt() {
+  void shouldNotReloadAnUnchangedBucket() {
     world.putAll("a", "1", "b", "2");
     var view = open();
     passChecks(20);
@@ -66,7 +66,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldNotListAgainWhenOtherKeysChange() {
+  void shouldNotReloadWhenOnlyUnwatchedKeysChange() {
     world.putAll("own.a", "1", "own.b", "2");
     var view = open("own.>");
 
@@ -81,7 +81,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldNotListAgainAfterChangesThatTheWatchDelivered() {
+  void shouldNotReloadAfterChangesThatTheWatchDelivered() {
     losesEvents = false;
     world.putAll("a", "1", "b", "2");
     var view = open();
@@ -98,7 +98,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldFindALostEventWithOneListing() {
+  void shouldRecoverALostWatchEventWithOneReload() {
     world.putAll("a", "1", "b", "2");
     var view = open();
     world.put("a", "3");
@@ -110,7 +110,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldFindARemovalThatTakesNoRevision() {
+  void shouldDetectAKeyThatExpiredWithoutANewRevision() {
     world.get(
         target.putAsync("a", Bytes.utf8("1"), WriteOptions.DEFAULT.ttl(Duration.ofSeconds(5))));
     long revision = world.put("b", "2");
@@ -122,7 +122,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldFindARestoredStoreThatReachedTheSameStatus() {
+  void shouldDetectARestoredBucketEvenIfItsStatusIsIdentical() {
     var restored =
         world.get(
             InMemoryStore.open(world.time)
@@ -138,7 +138,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldBeStaleDuringAnOutageAndListAfterIt() {
+  void shouldReportStaleDuringAnOutageAndReloadAfterwards() {
     var view = open();
     statusFailure = Optional.of(new UnavailableException("no leader"));
     passChecks(1);
@@ -151,7 +151,7 @@ class PeriodicCheckTest {
   }
 
   @Test
-  void shouldListForAUserWhoMayNotReadTheStatus() {
+  void shouldFallBackToReloadingWhenReadingTheBucketStatusIsDenied() {
     statusFailure = Optional.of(new UnauthorisedException("denied"));
     var view = open();
     world.put("a", "1");

@@ -125,7 +125,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldShowNoSecretInAnyRefusal() {
+  void shouldMaskSecretsInRejectionMessages() {
     world.putAll("vault.pin", " 0777", "vault.token", "hunter2");
     var view = world.view();
     var vault = view.bind("vault", Vault.class);

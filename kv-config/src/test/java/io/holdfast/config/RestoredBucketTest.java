@@ -64,7 +64,7 @@ class RestoredBucketTest {
   }
 
   @Test
-  void shouldFollowTheRestoredBucketWhenTheWatchReportsLostHistory() {
+  void shouldLoadTheRestoredValuesWhenTheWatchReportsLostHistory() {
     var view = viewOfWhatIsLost();
     // No watch reports this expiry, so the next check lists.
     world.get(
@@ -84,7 +84,7 @@ class RestoredBucketTest {
   }
 
   @Test
-  void shouldFollowTheRestoredBucketEventuallyWithoutAWatchEvent() {
+  void shouldEventuallyLoadTheRestoredValuesWithoutAWatchEvent() {
     var view = viewOfWhatIsLost();
 
     there = older;

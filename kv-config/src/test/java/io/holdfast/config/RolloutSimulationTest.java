@@ -28,7 +28,7 @@ class RolloutSimulationTest {
   private static final Map<String, String> CANARY = Map.of("ring", "canary");
 
   @Test
-  void shouldShowStagedChangesWholeAndOnlyToTheirAudience() {
+  void shouldApplyStagedChangesAtomicallyAndOnlyToTargetedInstances() {
     Long single = Long.getLong("holdfast.seed");
     long last = single == null ? SCHEDULES : single;
     long tried =

@@ -47,7 +47,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldShowAStagedChangeToItsAudienceAndPromoteItToAll() {
+  void shouldApplyAStagedChangeOnlyToTargetedInstancesUntilPromoted() {
     world.putAll("a", "1", "b", "1", "c", "1");
     var canary = view("web-1", "eu");
     var other = view("web-2", "us");
@@ -97,7 +97,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldStageOnlyKeysThatAViewFollows() {
+  void shouldIgnoreStagedKeysOutsideAViewsFilter() {
     world.putAll("app.a", "1", "db.a", "1");
     var canary = view("web-1", "eu", "app.>");
 
@@ -107,7 +107,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldAddInstancesAndLoseNoneWhenTheAudienceGrows() {
+  void shouldKeepSelectedInstancesWhenTheRolloutPercentageGrows() {
     var instances =
         IntStream.range(0, 1000)
             .mapToObj(i -> new Instance("web-" + i, new TreeMap<>(Map.of("zone", "eu"))))
@@ -171,7 +171,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldWithdrawADeletionThatALaterInstanceRejects() {
+  void shouldWithdrawAStagedDeletionWhenANewInstanceRejectsIt() {
     world.putAll("pair.left", "1", "pair.right", "1");
     stage(writer.edit().delete("pair.right"), zone("eu").maxRejections(0));
 
@@ -189,7 +189,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldNotWithdrawForAnEarlierRejection() {
+  void shouldNotWithdrawAStagedChangeBecauseOfAnEarlierRejection() {
     var canary = view("web-1", "eu");
     canary.value("other", 0);
     world.put("other", "many");

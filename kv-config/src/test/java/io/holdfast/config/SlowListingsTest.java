@@ -66,7 +66,7 @@ class SlowListingsTest {
   }
 
   @Test
-  void shouldNotReadForEveryChange() {
+  void shouldCoalesceABurstOfChangesIntoTwoReloads() {
     world.time.advance(SLOW.multipliedBy(5));
     int before = listings.given();
 

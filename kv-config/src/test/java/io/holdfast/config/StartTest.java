@@ -109,7 +109,7 @@ class StartTest {
   }
 
   @Test
-  void shouldStartFromItsCopyDuringAnOutageAndCatchUp() {
+  void shouldStartFromTheLocalCopyDuringAnOutageAndCatchUpLater() {
     settings.write("limit", "7");
     leaveACopy();
     client.disconnect();
@@ -155,7 +155,7 @@ class StartTest {
 
   /** Such as one that ends before it comes to that, or has no use for the value this time. */
   @Test
-  void shouldKeepTheLastGoodValueAcrossARunThatDoesNotReadIt() {
+  void shouldPreserveTheLastValidValueAcrossARestartThatNeverReadsIt() {
     settings.write("limit", "16");
     var first = ConfigView.connecting(world.client("first")::store, BUCKET, options());
     ready(first);
@@ -174,7 +174,7 @@ class StartTest {
   }
 
   @Test
-  void shouldReportLoadingWithoutAStoreOrACopy() {
+  void shouldStayInTheLoadingStateWithoutAStoreOrALocalCopy() {
     settings.write("limit", "7");
     client.disconnect();
     var view = start();
@@ -262,7 +262,7 @@ class StartTest {
   }
 
   @Test
-  void shouldNotTrustADamagedCopy() throws IOException {
+  void shouldIgnoreADamagedLocalCopy() throws IOException {
     settings.write("limit", "7");
     leaveACopy();
     byte[] whole = Files.readAllBytes(file);
@@ -283,7 +283,7 @@ class StartTest {
   }
 
   @Test
-  void shouldIgnoreTheCopyOfAnotherView() {
+  void shouldIgnoreALocalCopySavedWithOtherKeyFilters() {
     settings.write("limit", "7");
     leaveACopy();
     client.disconnect();
@@ -295,7 +295,7 @@ class StartTest {
   }
 
   @Test
-  void shouldKeepTheCopyPrivateAndLeaveNoTemporaryFile() throws IOException {
+  void shouldWriteTheLocalCopyOwnerOnlyAndLeaveNoTemporaryFile() throws IOException {
     settings.write("limit", "7");
     leaveACopy();
 
@@ -306,7 +306,7 @@ class StartTest {
   }
 
   @Test
-  void shouldWorkWhenTheCopyCannotBeWritten() throws IOException {
+  void shouldWorkWhenTheLocalCopyCannotBeWritten() throws IOException {
     settings.write("limit", "7");
     Files.writeString(folder.resolve("copies"), "a file where the folder should be");
 

@@ -78,7 +78,7 @@ class NamesTest {
   }
 
   @Test
-  void shouldBoundLengthInBytesAndTokens() {
+  void shouldRejectKeysThatAreTooLongOrHaveTooManyParts() {
     String longest = "k".repeat(Names.MAX_KEY_BYTES);
     String deepest = "t" + ".t".repeat(Names.MAX_KEY_TOKENS - 1);
 

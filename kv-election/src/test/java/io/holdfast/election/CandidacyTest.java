@@ -124,7 +124,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldCampaignAgainAfterResigningThroughTheLeadership() {
+  void shouldCampaignAgainAfterResigningViaTheLeadershipHandle() {
     var first = alice.startCandidacy();
 
     get(first.term().orElseThrow().resignAsync());
@@ -228,7 +228,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldKeepLeadingWhenADrainTimeoutIsRejected() {
+  void shouldKeepLeadingWhenDrainIsCalledWithANegativeTimeout() {
     var first = alice.startCandidacy();
 
     assertThrows(
@@ -257,7 +257,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldRejectWaitingForTheListenerFromInsideIt() {
+  void shouldRejectBlockingPauseAndResignCallsFromInsideTheListener() {
     var refused = new ArrayList<IllegalStateException>();
     var first = alice.startCandidacy();
     alice.whenRevoked =

@@ -135,7 +135,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldElectAlthoughTheRegistryThrows() {
+  void shouldElectALeaderEvenIfTheMeterRegistryThrows() {
     whenATermBegins =
         () -> {
           throw new IllegalStateException("planted");

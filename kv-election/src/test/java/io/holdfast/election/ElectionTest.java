@@ -389,7 +389,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldCloseItsLocksWithAnUnlimitedCloseTimeout() {
+  void shouldCloseTheLocksClientWhenTheCloseTimeoutIsUnlimited() {
     var called = new ArrayList<String>();
     var locks =
         (Locks)

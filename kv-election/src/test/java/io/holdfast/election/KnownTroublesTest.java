@@ -111,7 +111,7 @@ class KnownTroublesTest {
   /** The process still holds the office then, and only cannot tell for a moment. */
   @ParameterizedTest
   @EnumSource
-  void shouldRestartTheTaskAfterAWallClockJumpEndsIt(RunPolicy.Then whenReturned) {
+  void shouldRestartTheLeaderTaskAfterAWallClockJumpRevokesLeadership(RunPolicy.Then whenReturned) {
     var runs = new ArrayList<Leadership>();
     alice.election.runWhileLeader(
         Bytes.EMPTY,
@@ -203,7 +203,7 @@ class KnownTroublesTest {
   }
 
   @Test
-  void shouldDetectTheEndOfATermWithoutACallback() {
+  void shouldDetectLostLeadershipBeforeAnyCallbackRuns() {
     var term = alice.startCandidacy().term().orElseThrow();
 
     alice.process.scheduler().pause();

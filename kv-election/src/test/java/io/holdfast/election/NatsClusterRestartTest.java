@@ -45,7 +45,7 @@ class NatsClusterRestartTest {
   }
 
   @Test
-  void shouldKeepAHoldAndALeaderThroughARollingRestart() throws Exception {
+  void shouldPreserveALockAndALeadershipThroughARollingRestart() throws Exception {
     List<InetSocketAddress> addresses = OwnAddress.choose().free(6);
     for (int i = 0; i < 3; i++) {
       servers.add(start(i, addresses));

@@ -50,7 +50,7 @@ class PartitionTaskTest {
   }
 
   @Test
-  void shouldKeepTheHoldUntilTheTaskOfAMoveReturns() throws Exception {
+  void shouldHandOverAPartitionOnlyAfterItsTaskReturns() throws Exception {
     var mayReturn = new CountDownLatch(1);
     var first =
         set.run(
@@ -85,7 +85,7 @@ class PartitionTaskTest {
   }
 
   @Test
-  void shouldInterruptATaskAgainIfItsHoldIsLostDuringAMove() throws Exception {
+  void shouldInterruptAStoppingTaskAgainIfItsPartitionLockIsLost() throws Exception {
     var worker =
         set.run(
             (tenant, hold) -> {
@@ -107,7 +107,7 @@ class PartitionTaskTest {
   }
 
   @Test
-  void shouldRetryAFailingTaskUnderTheSameHold() throws Exception {
+  void shouldRetryAFailingTaskWithoutReleasingItsPartition() throws Exception {
     set.run(
         (tenant, hold) -> {
           events.add(hold.token().toString());
@@ -134,7 +134,7 @@ class PartitionTaskTest {
   }
 
   @Test
-  void shouldRejectInvalidNamesAndKeepThePartitions() throws Exception {
+  void shouldRejectInvalidArgumentsWithoutLosingOwnedPartitions() throws Exception {
     var worker = set.run((tenant, hold) -> awaitInterrupt());
     var tooMany = IntStream.range(0, 6000).mapToObj(i -> "x".repeat(100) + i).toList();
 
@@ -156,7 +156,7 @@ class PartitionTaskTest {
   }
 
   @Test
-  void shouldRefusePlainNats() {
+  void shouldRejectAPlainNatsServerAsTheStore() {
     var plain = SimulatedWorld.of(1).client("a").plainStore(Capabilities.TtlPrecision.NONE);
 
     var refusal = assertThrows(InvalidArgumentException.class, () -> Partitions.on(plain));

@@ -122,7 +122,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldLetAnotherLeadWhenTheTaskFails() throws Exception {
+  void shouldRerunAFailedTaskInANewTermByDefault() throws Exception {
     var epochs = new LinkedBlockingQueue<String>();
     run(
         term -> {

@@ -41,7 +41,7 @@ class BacklogTest {
   }
 
   @Test
-  void shouldReleaseAheadOfABacklog() {
+  void shouldReleaseALockWithoutWaitingForQueuedTasks() {
     var held = alice.acquire("a");
 
     flood();

@@ -67,7 +67,7 @@ class BlockingListenerTest {
   }
 
   @Test
-  void shouldAllowEnsureHeldForAndUpdateValueInsideAStateListener() throws Exception {
+  void shouldAllowBlockingLockHandleCallsInsideAStateListener() throws Exception {
     var held = acquire("a");
     var done = new CompletableFuture<Boolean>();
 
@@ -119,7 +119,7 @@ class BlockingListenerTest {
   }
 
   @Test
-  void shouldWaitForTheLossInsideAStateListener() throws Exception {
+  void shouldAllowAStateListenerToBlockUntilTheLockIsLost() throws Exception {
     var locksOfShortLease =
         Locks.on(store, LocksOptions.on(scheduler).leaseTtl(Duration.ofSeconds(3)));
     try {

@@ -11,7 +11,7 @@ class BucketLifeTest {
   private final LockWorld world = new LockWorld(7);
 
   @Test
-  void shouldNotReleaseALockAtTheSameRevisionInARecreatedBucket() {
+  void shouldNotLetAStaleHolderReleaseALockInARecreatedBucket() {
     var alice = world.peer("alice");
     var bob = world.peer("bob");
     MutexHandle lost = alice.acquire("a");

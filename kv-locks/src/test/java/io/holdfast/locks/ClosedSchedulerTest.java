@@ -22,7 +22,7 @@ class ClosedSchedulerTest {
   private static final int LONG_SECONDS = 20;
 
   @Test
-  void shouldEndHoldsAndCloseAfterItsSchedulerIsClosed()
+  void shouldReleaseLocksAndCloseAfterTheSchedulerIsClosed()
       throws InterruptedException, ExecutionException, TimeoutException {
     var clock = ThreadScheduler.create("store");
     var threads = ThreadScheduler.create("locks");

@@ -116,7 +116,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldBreakWhenAPartyCancelsAfterItsArrivalWasLost() {
+  void shouldBreakWhenAPartyCancelsAfterItsArrivalRequestIsLost() {
     var waiting = come(alice);
     bob.link.plan(ARRIVAL, Link.Fault.LOSE_REQUEST);
 
@@ -126,7 +126,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldNotBreakTheNextRoundWhenTheReplyToABreakIsLost() {
+  void shouldNotBreakTheNextRoundWhenTheReplyToACancellationIsLost() {
     var waiting = come(alice);
     bob.link.plan(END, Link.Fault.LOSE_ANSWER);
     bob.locks.cyclicBarrier("a", 3).awaitAsync(LONG).cancel(false);
@@ -205,7 +205,7 @@ class CyclicBarrierTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldBreakAfterATimeoutWhoseWriteIsIndeterminate(Link.Fault fault) {
+  void shouldBreakOnATimeoutEvenIfTheStoreRequestOrReplyIsLost(Link.Fault fault) {
     var waiting = List.of(come(alice), come(bob, Duration.ofSeconds(3)));
     bob.link.plan(END, fault);
 

@@ -38,7 +38,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldNeverGrantOverAForeignValueUntilItIsEvicted() {
+  void shouldBlockWaitersUntilAManuallyWrittenLockValueIsEvicted() {
     var lock = writeByHand(WriteOptions.DEFAULT);
     var waiting = bob.queue("a");
     world.time.advance(TTL.multipliedBy(3));
@@ -55,7 +55,7 @@ class ForeignValueTest {
 
   /** As after a restore: it says what a ticket says, but no lease ever ends it. */
   @Test
-  void shouldSkipACopiedTicketInTheQueue() {
+  void shouldSkipAManuallyCopiedWaiterEntryInTheQueue() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var ticket = world.get(world.bucket().entriesAsync("queue.a.*.*")).items().get(0);
@@ -70,7 +70,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldReportAForeignValueThatOverwritesAHeldLockWithWaiters() {
+  void shouldReportAManualOverwriteOfAHeldLockThatHasWaiters() {
     alice.acquire("a");
     var waiting = bob.queue("a");
     world.time.advance(TTL.dividedBy(2));

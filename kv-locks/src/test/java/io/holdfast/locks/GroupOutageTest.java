@@ -51,7 +51,7 @@ class GroupOutageTest {
   }
 
   @Test
-  void shouldReportOnlyTheDeadMemberAfterTheStoreHasLostTheGroup() {
+  void shouldReportOnlyTheDeadMemberAfterTheGroupsBucketIsDeleted() {
     joinAndObserve();
 
     var unused = world.server().store().deleteBucketAsync(Leases.BUCKET);

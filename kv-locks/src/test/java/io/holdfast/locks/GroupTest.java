@@ -101,7 +101,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldSignalTheEndOfTheInitialMembersOnce() {
+  void shouldSignalTheInitialSyncOnlyOnceDespiteAReconnect() {
     world.get(group.joinAsync("web-0.eu é", Bytes.EMPTY));
     observeUpdates();
     world.get(group.joinAsync("web-1", Bytes.EMPTY));
@@ -114,7 +114,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldReplaceAMemberWithTheSameIdUntilTheNewOneLeaves() {
+  void shouldReplaceAMemberWithTheSameIdUntilTheReplacementLeaves() {
     world.get(group.joinAsync("web-0", Bytes.utf8("old")));
     observeUpdates();
 
@@ -156,7 +156,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldKeepItsValueIfTheStoreRejectsANewOne() {
+  void shouldKeepAMembersValueIfTheStoreRejectsAnUpdate() {
     world.get(
         world.store.createBucketAsync(
             BucketConfig.builder(Leases.BUCKET).limitMarkerTtl(TTL).maxValueBytes(8192).build()));

@@ -135,7 +135,7 @@ class GuardedBucketTest {
 
   /** In another bucket only the token helps, and only once the later holder has written. */
   @Test
-  void shouldFenceWritesToAnotherBucketOnceALaterHolderHasWritten() {
+  void shouldRejectAStaleTokenInAnotherBucketAfterANewerHolderWrites() {
     var held = alice.acquire("a");
     alice.link.cut();
     var later = world.peer("bob").acquire("a");

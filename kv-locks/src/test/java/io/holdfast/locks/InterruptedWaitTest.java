@@ -97,7 +97,7 @@ class InterruptedWaitTest {
   }
 
   @Test
-  void shouldKeepTheLockWhenEnsureHeldForIsInterrupted() throws Exception {
+  void shouldKeepTheLockWhenAWaitForLeaseRenewalIsInterrupted() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     clock.step(TTL.dividedBy(2).toNanos());
     link.cut();

@@ -23,7 +23,7 @@ class LeaseStatusTest {
   }
 
   @Test
-  void shouldReportOneLeaseForAllHolds() {
+  void shouldShareOneLeaseAmongAllLocksOfAClient() {
     alice.acquire("a");
     var first = alice.locks.lease().orElseThrow();
     alice.acquire("b");
@@ -39,7 +39,7 @@ class LeaseStatusTest {
   }
 
   @Test
-  void shouldReportLostAtTheDeadlineBeforeTheTimerRuns() {
+  void shouldReportAnExpiredLeaseAsLostEvenIfTheTimerIsLate() {
     alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(3));

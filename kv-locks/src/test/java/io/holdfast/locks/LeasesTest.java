@@ -135,7 +135,7 @@ class LeasesTest {
   }
 
   @Test
-  void shouldNotWaitForALongTtlWhenTheStoreIsUnreachable() {
+  void shouldFailLongLeaseOperationsPromptlyWhenTheStoreIsUnreachable() {
     Lease lease = grant(Duration.ofDays(1));
     alice.link.cut();
 
@@ -162,7 +162,7 @@ class LeasesTest {
   }
 
   @Test
-  void shouldReportADeletedLeaseAtItsNextWrite() {
+  void shouldReportADeletedLeaseAsLostOnTheNextPut() {
     Lease lease = grant(TTL);
     world.get(bucket().deleteAsync(lease.ref().key()));
 
@@ -200,7 +200,7 @@ class LeasesTest {
   }
 
   @Test
-  void shouldShareOneRequestAmongTheRenewalsThatArriveDuringAnother() {
+  void shouldCoalesceConcurrentRenewalRequests() {
     Lease lease = grant(TTL);
     Duration began = world.time.elapsed();
 

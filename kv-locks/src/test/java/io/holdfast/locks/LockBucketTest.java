@@ -41,7 +41,8 @@ class LockBucketTest {
 
   @ParameterizedTest
   @MethodSource("unfit")
-  void shouldRefuseABucketThatCannotKeepLocks(BucketConfig.Builder config, String found) {
+  void shouldRejectABucketWhoseSettingsAreUnsuitableForLocks(
+      BucketConfig.Builder config, String found) {
     world.get(world.store.createBucketAsync(config.build()));
 
     var failure = assertThrows(CompletionException.class, () -> alice.acquire("a"));
@@ -66,7 +67,7 @@ class LockBucketTest {
   }
 
   @Test
-  void shouldReportARejectedReleaseAndFreeTheLockOnceTheBucketIsFixed() {
+  void shouldFreeTheLockOfAFailedReleaseAfterTheBucketSettingsAreFixed() {
     var held = alice.acquire("a");
     var noRollup = new StreamFlags(true, true, false, false, true, true);
     world.get(world.store.updateBucketAsync(bucket().flags(noRollup).build()));
@@ -79,7 +80,7 @@ class LockBucketTest {
 
   /** A ticket left behind could still be granted, to somebody who does not wait any more. */
   @Test
-  void shouldRemoveATicketAfterTheBucketTemporarilyDeniesPurges() {
+  void shouldDequeueACancelledWaiterEvenIfTheBucketDeniesPurges() {
     alice.acquire("a");
     var waiting = world.peer("bob").queue("a");
     var noPurge = new StreamFlags(true, true, true, true, true, true);

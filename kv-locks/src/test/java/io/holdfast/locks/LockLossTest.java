@@ -70,7 +70,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldWaitForTheSafetyMarginWhenALockIsLostDuringADrain() {
+  void shouldDelayTheNextGrantWhenALockIsLostDuringGracefulShutdown() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.loseRenewals();
@@ -131,7 +131,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldBecomeAtRiskBeforeLost() {
+  void shouldReportTheAtRiskStateBeforeTheLostState() {
     var held = alice.acquire("a");
     var states = new ArrayList<HoldState>();
     held.onState(states::add);
@@ -162,7 +162,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotBeHeldAfterALongPauseBeforeTheTimerRuns() {
+  void shouldReportNotHeldAfterALongPauseEvenIfTheTimerIsLate() {
     var held = alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(3));
@@ -172,7 +172,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldSubtractAStepOfTheWallClockFromTheSafeTimeAndRenew() {
+  void shouldShortenTheSafeHoldTimeUntilRenewalAfterAWallClockJump() {
     var held = alice.acquire("a");
 
     alice.scheduler.wallError(Duration.ofSeconds(2));
@@ -185,7 +185,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldCountASuspendAgainstTheSafeTimeWhileTheStoreIsUnreachable() {
+  void shouldCountSystemSleepTowardsLeaseExpiryWhileDisconnected() {
     var held = alice.acquire("a");
     alice.link.cut();
     alice.scheduler.suspend();
@@ -199,7 +199,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotBeHeldAfterASuspendPastTheDeadlineUntilARenewalIsConfirmed() {
+  void shouldReportNotHeldUntilRenewalAfterSystemSleepPassesTheDeadline() {
     var held = alice.acquire("a");
     alice.scheduler.suspend();
     world.time.advance(Duration.ofMillis(9500));
@@ -213,7 +213,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLoseTheLockInASuspensionLongerThanTheLease() {
+  void shouldLoseTheLockWhenSystemSleepOutlastsTheLease() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.scheduler.suspend();
@@ -228,7 +228,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotAdoptALeaseThatADelayedRequestRecreated() {
+  void shouldLoseTheLockEvenIfADelayedRequestRecreatesTheExpiredLease() {
     var held = alice.acquire("a");
     var bucket = world.bucket();
     var lease =
@@ -400,7 +400,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldRenewImmediatelyForEnsureHeldFor() {
+  void shouldRenewImmediatelyWhenTheHolderRequiresMoreLeaseTime() {
     var held = alice.acquire("a");
     world.time.advance(Duration.ofSeconds(3));
 
@@ -411,7 +411,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldFailEnsureHeldForWhenTheLockIsReleasedMeanwhile() {
+  void shouldFailAPendingLeaseExtensionWhenTheLockIsReleased() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
@@ -438,7 +438,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldReportSafeUntilInWallClockTime() {
+  void shouldReportTheSafeHoldDeadlineAsWallClockTime() {
     var held = alice.acquire("a");
     var until = held.safeUntil();
     assertEquals(alice.scheduler.clock().wallTime().plus(held.safeFor()), until);
@@ -451,7 +451,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLimitATimeoutToTheRemainingSafeTime() {
+  void shouldCapATimeoutAtTheRemainingSafeHoldTime() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
@@ -521,7 +521,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldFailEnsureHeldForWhenTheLockIsLost() {
+  void shouldFailAPendingLeaseExtensionWhenTheLockIsLost() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));

@@ -46,7 +46,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldCountAnAcquisitionAndItsHold() {
+  void shouldRecordMetricsForAnAcquireAndRelease() {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));
     assertEquals(1, active("holdfast.lock.held"));
     world.time.advance(TTL);
@@ -62,7 +62,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldRecordTheHoldDurationOnceWhenAHoldEndsTwice() {
+  void shouldRecordTheHoldDurationOnceWhenAnExpiredLockIsReleased() {
     var held = world.get(locks.mutex("a").atMost(TTL).acquireAsync(TTL));
     world.time.advance(TTL);
     assertFalse(held.held());
@@ -217,7 +217,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldCountALossAndRecordItsRemainingMargin() {
+  void shouldCountALostLockAndRecordTheRemainingSafetyMargin() {
     world.get(locks.mutex("a").acquireAsync(TTL));
 
     link.cut();

@@ -114,7 +114,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldLeaveNoWatchAndNoTimerBehind() {
+  void shouldLeakNoWatchesOrTimersAfterClose() {
     var time = new VirtualScheduler(1);
     var meters = new SimpleMeterRegistry();
     var store = InMemoryStore.open(time, meters);

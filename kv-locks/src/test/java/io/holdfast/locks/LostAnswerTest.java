@@ -38,7 +38,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldGrantATryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
+  void shouldGrantTryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     var tried = world.get(alice.locks.mutex("a").tryAcquireAsync());
@@ -48,7 +48,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldQueueOnceWhenTheTicketWriteIsIndeterminate(Link.Fault fault) {
+  void shouldEnqueueAWaiterOnceWhenTheQueueWriteIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     bob.link.plan(QUEUE, fault);
     var waiting = bob.ask("a");
@@ -111,7 +111,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLeaveTheQueueWhenTheTicketRemovalIsIndeterminate(Link.Fault fault) {
+  void shouldDequeueACancelledWaiterWhenTheRemovalIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     bob.link.plan(SEAL, fault);
     var waiting = bob.queue("a");

@@ -47,7 +47,7 @@ class LostViewTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLockAgainAfterAGuardSkippedTheUnlock(View view) throws InterruptedException {
+  void shouldAllowRelockingWhenALostLockWasNeverUnlocked(View view) throws InterruptedException {
     var lock = lock(view, "a");
     for (int call = 0; call < 3; call++) {
       assertTrue(lock.tryLock(2, TimeUnit.SECONDS));
@@ -64,7 +64,7 @@ class LostViewTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldStillReportTheLossOnUnlockAfterTheCheck(View view) {
+  void shouldThrowOnUnlockEvenIfTheHoldCountAlreadyRevealedTheLoss(View view) {
     var lock = lock(view, "a");
     lock.lock();
     var token = lock.currentToken();
@@ -93,7 +93,7 @@ class LostViewTest {
   }
 
   @Test
-  void shouldFailTheOuterUnlockAfterInnerCodeLockedAgain() {
+  void shouldFailTheOuterUnlockAfterNestedCodeReacquiresALostLock() {
     var lock = lock(View.MUTEX, "a");
     lock.lock();
     overrun();
@@ -107,7 +107,7 @@ class LostViewTest {
   }
 
   @Test
-  void shouldNotReportALossAfterAStepOfTheWallClock() {
+  void shouldNotReportALossAfterAWallClockJump() {
     var lock = locks.mutex("a").asLock();
     lock.lock();
 
@@ -119,7 +119,7 @@ class LostViewTest {
   }
 
   @Test
-  void shouldNotKeepExpiredHoldsThatAreNeverUnlocked() throws Exception {
+  void shouldNotLeakExpiredLocksThatAreNeverUnlocked() throws Exception {
     onAnotherThread(
         () -> {
           var first = lockAndForget("first");
@@ -132,7 +132,7 @@ class LostViewTest {
   }
 
   @Test
-  void shouldNotKeepTheHoldsOfThreadsThatEnded() throws Exception {
+  void shouldNotLeakTheLocksOfTerminatedThreads() throws Exception {
     var first = new Reference<?>[1];
     onAnotherThread(() -> first[0] = lockAndForget("first"));
     overrun();

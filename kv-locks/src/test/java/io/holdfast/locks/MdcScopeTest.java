@@ -60,7 +60,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldPutNameAndTokenInTheMdcInsideWhileHeld() throws InterruptedException {
+  void shouldPutTheLockNameAndTokenInTheMdcWhileATaskRuns() throws InterruptedException {
     locks
         .mutex("a")
         .whileHeld(

@@ -54,17 +54,17 @@ class MultiLockHandOffTest {
   }
 
   @Test
-  void shouldGrantAHandleAfterAnotherThreadReleasesTheMultiLock() throws Exception {
+  void shouldGrantAMutexAfterAnotherThreadReleasesTheCallersMultiLock() throws Exception {
     assertTrue(handOff(() -> mutex.acquire(LONG).held(), () -> {}));
   }
 
   @Test
-  void shouldGrantAMultiLockAfterAnotherThreadReleasesTheFirst() throws Exception {
+  void shouldGrantAMultiLockAfterAnotherThreadReleasesAnOverlappingOne() throws Exception {
     assertTrue(handOff(() -> locks.multiLock("a", "c").acquire(LONG).held(), () -> {}));
   }
 
   @Test
-  void shouldNotWarnAboutAShortWaitInTheLockView() throws Exception {
+  void shouldNotWarnWhenAThreadWaitsBrieflyForAMutexInItsOwnMultiLock() throws Exception {
     try (var log = new LogText()) {
       assertTrue(handOff(() -> mutex.asLock().tryLock(30, TimeUnit.SECONDS), () -> {}));
       timers.pending.forEach(Runnable::run);
@@ -73,7 +73,7 @@ class MultiLockHandOffTest {
   }
 
   @Test
-  void shouldWarnAboutALongWaitInTheLockViewAndKeepWaiting() throws Exception {
+  void shouldWarnWhenAThreadWaitsLongForAMutexInItsOwnMultiLock() throws Exception {
     try (var log = new LogText()) {
       assertTrue(handOff(this::lockAndUnlock, () -> timers.pending.forEach(Runnable::run)));
       assertEquals(1, log.lines(WARNING));

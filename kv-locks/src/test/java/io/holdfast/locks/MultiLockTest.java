@@ -139,7 +139,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldRestartWhenAnAcquiredLockIsLostWhileWaitingForTheNext() {
+  void shouldRestartTheAcquireWhenAnAlreadyAcquiredLockIsLost() {
     var bobs = bob.acquire("b");
     var waiting = ask(alice, "a", "b");
     world.settle();
@@ -157,7 +157,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldEndTheWaitWhenTheClientIsClosed() {
+  void shouldFailAPendingAcquireWhenTheClientIsClosed() {
     bob.acquire("b");
     var waiting = ask(alice, "a", "b");
     world.settle();

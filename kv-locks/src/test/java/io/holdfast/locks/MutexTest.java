@@ -178,7 +178,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldAcquireWhenPreviouslySeenWaitersHaveLeft() {
+  void shouldAcquireAFreeLockAfterAllWaitersHaveCancelled() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var unseen = alice.queue("a");
@@ -192,7 +192,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldGrantToNextTicketWhenHolderDies() {
+  void shouldGrantTheLockToTheNextWaiterWhenTheHolderDies() {
     alice.acquire("a");
     var waiting = bob.queue("a");
 
@@ -284,7 +284,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldCleanUpInterruptedAttempt() {
+  void shouldLeaveTheLockFreeAfterAnInterruptedAcquire() {
     Thread.currentThread().interrupt();
     assertThrows(InterruptedException.class, () -> bob.locks.mutex("a").acquire(LockWorld.LONG));
     world.settle();
@@ -335,7 +335,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldHandOverWhenTheClientIsClosed() {
+  void shouldGrantTheLockToTheNextWaiterWhenTheHoldersClientCloses() {
     var held = alice.acquire("a");
     var lost = held.lost().toCompletableFuture();
     var waiting = bob.queue("a");
@@ -351,7 +351,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldWaitForHoldsToBeReleasedWhenDraining() {
+  void shouldWaitForHeldLocksToBeReleasedDuringGracefulShutdown() {
     var held = alice.acquire("a");
     var waiting = alice.queue("a");
 
@@ -365,7 +365,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldReportHoldsThatOutlastTheDrain() {
+  void shouldReportLocksStillHeldWhenGracefulShutdownTimesOut() {
     var held = alice.acquire("a");
 
     var report = world.get(alice.locks.drainAsync(Duration.ofMinutes(1)));
@@ -375,7 +375,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldEndAllDrainsAtTheEarliestTimeout() {
+  void shouldApplyTheShortestTimeoutToConcurrentGracefulShutdowns() {
     var held = alice.acquire("a");
     var patient = alice.locks.drainAsync(Duration.ofHours(1));
     var hasty = alice.locks.drainAsync(Duration.ofSeconds(1));
@@ -396,7 +396,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldReportAnIncompleteDrainWhenClosedMeanwhile() {
+  void shouldReportAGracefulShutdownAsIncompleteWhenTheClientCloses() {
     alice.acquire("a");
     var drained = alice.locks.drainAsync(Duration.ofHours(1));
 
@@ -406,7 +406,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldShowHolderAndWaiters() {
+  void shouldReportTheHolderAndWaitersInTheLockStatus() {
     var held = world.get(alice.locks.mutex("a b").withValue(Bytes.utf8("one")).acquireAsync(TTL));
     var bobs = bob.queue("a b");
     var carols = carol.queue("a b");
@@ -458,7 +458,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldCarryTheWaitersValueThroughHandOver() {
+  void shouldStoreTheWaitersValueWhenTheLockIsHandedOver() {
     var held = alice.acquire("a");
     var waiting = bob.locks.mutex("a").withValue(Bytes.utf8("bob's")).acquireAsync(LockWorld.LONG);
     world.settle();
@@ -559,7 +559,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldEndAWaitWhenTheStoreIsClosed() {
+  void shouldFailAPendingAcquireWhenTheStoreIsClosed() {
     alice.acquire("a");
     var waiting = bob.queue("a");
 

@@ -26,7 +26,8 @@ class NatsServerGroupTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
   @Test
-  void shouldSupportGroupsAndRefuseLeases(@TempDir Path directory) throws Exception {
+  void shouldSupportGroupMembershipButRejectLeaseGrantsOnPlainNats(@TempDir Path directory)
+      throws Exception {
     try (var server = NatsServerProcess.startOrSkip(directory);
         var store = RemoteStore.connect(RemoteOptions.to(server.url()).build());
         var leases = Leases.on(store, options -> options.owner("alice").leaseTtl(TTL))) {

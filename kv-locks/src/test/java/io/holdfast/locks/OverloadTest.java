@@ -67,7 +67,8 @@ class OverloadTest {
     "WRITER, CANCEL, 4, 10",
     "PREFERRED_WRITER, TIMEOUT, 4, 2"
   })
-  void shouldServeNearCapacityAndInOrder(Recipe recipe, Exit exit, int clientCount, int load) {
+  void shouldSustainThroughputAndFifoOrderUnderOverload(
+      Recipe recipe, Exit exit, int clientCount, int load) {
     var clients = clients(clientCount, ROUND_TRIP);
     int capacity = capacity(i -> recipe, clients);
 
@@ -88,7 +89,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @CsvSource({"MUTEX, TIMEOUT", "MULTI_LOCK, CANCEL", "SEMAPHORE, TIMEOUT", "WRITER, CANCEL"})
-  void shouldKeepGrantingWhileTheFirstLongQueueTimesOut(Recipe recipe, Exit exit) {
+  void shouldSustainThroughputWhileManyQueuedCallersGiveUp(Recipe recipe, Exit exit) {
     var clients = clients(2, ROUND_TRIP);
     int capacity = capacity(i -> recipe, clients);
     var patience = ofSeconds(2);
@@ -110,7 +111,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldServeReadersAndWritersAlikeNearCapacity() {
+  void shouldGrantToReadersAndWritersProportionallyUnderOverload() {
     var client = clients(1, ROUND_TRIP).get(0);
     IntFunction<Recipe> mix = i -> i % 3 == 0 ? Recipe.WRITER : Recipe.READER;
     int capacity = capacity(mix, List.of(client));
@@ -123,7 +124,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldServeMultiLocksThatShareOnlyTheirBusyMutex() {
+  void shouldSustainThroughputWhenMultiLocksContendForOneMutex() {
     var locks = clients(1, ROUND_TRIP).get(0).locks;
 
     arrive(
@@ -150,7 +151,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLeaveNothingBehindAfterAnOverloadUnderFaults(Recipe recipe) {
+  void shouldCompleteAllCallsAndFreeTheLockAfterAnOverloadWithFaults(Recipe recipe) {
     for (int seed = 1; seed <= (Boolean.getBoolean("holdfast.soak") ? 100 : 2); seed++) {
       var faulty = SimulatedWorld.of(seed);
       var time = faulty.time();
@@ -184,7 +185,7 @@ class OverloadTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldNotHandAMutexToCallersThatAreLeavingOnManyClients(Exit exit) {
+  void shouldSustainMutexThroughputWhileCallersOnManyClientsGiveUp(Exit exit) {
     var clients = clients(100, ROUND_TRIP);
 
     arrive(1_000, 8, i -> call(Recipe.MUTEX, clients.get(random.nextInt(100)), exit, i));
@@ -194,7 +195,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldServePatientCallersInOrderDuringAFlood(Exit exit) {
+  void shouldGrantToLongTimeoutCallersInOrderUnderOverload(Exit exit) {
     var clients = clients(4, ROUND_TRIP);
     var order = new ArrayList<Integer>();
     for (int i = 0; i < 20; i++) {
@@ -211,7 +212,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldNotLeaveTheLockIdleWhileSkippedCallersWait() {
+  void shouldGrantTheLockToEveryNewCallerAfterAnOverloadEnds() {
     var client = clients(1, ROUND_TRIP).get(0);
     arrive(1_000, 1, i -> call(Recipe.MUTEX, client, Exit.TIMEOUT, i));
     world.time.advance(PATIENCE.plusMillis(100));
@@ -227,7 +228,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldServeACallerThatStaysWhileCallersWithTheSameTimeoutCancel() {
+  void shouldGrantToRemainingWaitersWhileMostCallersCancel() {
     var client = clients(1, ROUND_TRIP).get(0);
     var served = new ArrayList<Integer>();
     for (int i = 0; i < 10; i++) {
@@ -261,7 +262,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldRemoveAbandonedTicketsTogether(Recipe recipe) {
+  void shouldDequeueCancelledWaitersInBatches(Recipe recipe) {
     var clients = clients(2, ofMillis(50));
     var release = world.get(recipe.blocker().tryAcquire(clients.get(0).locks, LONG)).orElseThrow();
     var crowd = clients.get(1);
@@ -279,7 +280,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldBoundRequestsWhenCallersLeaveBeforeTheFirstReply(Recipe recipe) {
+  void shouldLimitInFlightRequestsWhenCallersCancelEarly(Recipe recipe) {
     var client = clients(1, ofMillis(50)).get(0);
 
     arrive(1_000, 3, i -> cancelAfter(ofMillis(20), recipe.tryAcquire(client.locks, LONG)));
@@ -290,7 +291,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldBoundTheRequestsOfABarrier() {
+  void shouldLimitInFlightRequestsWhenManyBarrierWaitersCancel() {
     var client = clients(1, ofMillis(50)).get(0);
     var barrier = client.locks.cyclicBarrier("a", 100);
 
@@ -303,7 +304,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldReportAClosedLatchToAFloodOfCallers() {
+  void shouldTimeOutEveryWaitOnAnUnopenedLatchUnderOverload() {
     var client = clients(1, ofMillis(50)).get(0);
     var latch = client.locks.latch("a", 1);
     var waits = new ArrayList<CompletableFuture<Boolean>>();
@@ -318,7 +319,7 @@ class OverloadTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldRejectExcessCallsForFreeLocksAndKeepThroughput(Exit exit) {
+  void shouldRejectExcessAcquiresOfFreeLocksToSustainThroughput(Exit exit) {
     var client = clients(1, ofMillis(100)).get(0);
     var patience = ofSeconds(1);
     int capacity = 256 * 10;
@@ -355,7 +356,7 @@ class OverloadTest {
 
   @Test
   @Tag("extended")
-  void shouldRefuseOnTheCallingThreadBeyondTheLimit() {
+  void shouldRejectCallsImmediatelyWhenTooManyArePending() {
     var locks = world.peer("flood").locks;
     var latch = locks.latch("a", 1);
     var calls =
@@ -381,7 +382,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldRefuseCallsThatWouldWaitTooLongInTheMailbox() {
+  void shouldRejectAShortTimeoutAcquireWhenTheClientIsBacklogged() {
     var client = clients(1, ofMillis(50)).get(0);
     var mutex = client.locks.mutex("a");
     world.get(mutex.acquireAsync(LONG));

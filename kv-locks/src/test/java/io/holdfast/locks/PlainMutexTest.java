@@ -110,7 +110,7 @@ class PlainMutexTest {
   }
 
   @Test
-  void shouldStoreAtMostEightTicketsPerClient() {
+  void shouldStoreAtMostEightQueueEntriesPerClient() {
     var locks = locksOn(bob.plainStore(TtlPrecision.NONE));
     var held = get(locks.mutex("a").acquireAsync(LONG));
     var turns =
@@ -145,7 +145,7 @@ class PlainMutexTest {
   }
 
   @Test
-  void shouldReadAGrantBackWhenItsEventIsLost() {
+  void shouldDetectAGrantWhenItsWatchEventIsLost() {
     var turns =
         takeTurns(
             (method, arguments) -> {
@@ -190,7 +190,7 @@ class PlainMutexTest {
   }
 
   @Test
-  void shouldReportALockThatWasHeldDuringATryAsBusy() {
+  void shouldReturnEmptyFromTryAcquireWhenCreatingTheLockKeyConflicts() {
     var store =
         intercepted(
             KeyValueStore.class,
@@ -206,7 +206,7 @@ class PlainMutexTest {
   /** The waiter's watch still shows the entry of its first create, whose reply was lost. */
   @Test
   @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns the future to the lock client
-  void shouldNotTakeATokenFromADeletedBucket() {
+  void shouldNotReuseAFencingTokenFromADeletedBucket() {
     var server = world.server().store();
     var other = locksOn(atTheServer()).mutex("a");
     var first = get(other.acquireAsync(LONG));

@@ -45,12 +45,12 @@ class QueueCostTest {
   }
 
   @Test
-  void shouldPassABarrierAtConstantCost() {
+  void shouldKeepTheCostPerPartyConstantAsABarrierGrows() {
     assertConstant(barrier(10), barrier(100));
   }
 
   @Test
-  void shouldNotListTheHoldersOfASemaphore() {
+  void shouldKeepTheCostPerPermitConstantAsASemaphoreGrows() {
     assertConstant(permits(10), permits(1_000));
   }
 

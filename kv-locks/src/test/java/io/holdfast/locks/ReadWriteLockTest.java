@@ -191,7 +191,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldTimeOutAndLeaveNothingBehind() {
+  void shouldLeakNoStateAfterAcquiresTimeOut() {
     var writer = world.get(askToWrite(alice));
     var lock = bob.locks.readWriteLock("a");
     var failed = lock.readLock().acquireAsync(Duration.ofSeconds(3));
@@ -303,7 +303,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldRejectADowngradeOfAnyHoldButItsWriteLock() {
+  void shouldRejectADowngradeOfAHandleOtherThanThisWriteLock() {
     var lock = alice.locks.readWriteLock("a");
     var reader = world.get(askToRead(alice));
     var mutex = alice.acquire("a");
@@ -324,7 +324,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldRemoveAForeignTicketFromTheQueue() {
+  void shouldGrantTheLockDespiteAnInvalidQueueEntry() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     world.get(world.bucket().putAsync("rw.a.queue.foreign", Bytes.EMPTY, WriteOptions.DEFAULT));
 
@@ -333,7 +333,7 @@ class ReadWriteLockTest {
 
   /** As after a restore: such a writer never comes. */
   @Test
-  void shouldNotTreatACopiedTicketAsAPreferredWriter() {
+  void shouldNotTreatAnInvalidQueueEntryAsAWaitingWriter() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     world.get(
         world.bucket().putAsync("rw.a.queue.writer.passing.x", Bytes.EMPTY, WriteOptions.DEFAULT));
@@ -342,7 +342,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotLetAForeignTicketBlockTryAcquireForever() {
+  void shouldNotLetAnInvalidQueueEntryBlockTryAcquireForever() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     world.get(world.bucket().putAsync("rw.a.queue.foreign", Bytes.EMPTY, WriteOptions.DEFAULT));
     var reading = bob.locks.readWriteLock("a").readLock();

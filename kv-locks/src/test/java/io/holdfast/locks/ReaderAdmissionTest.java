@@ -69,7 +69,7 @@ class ReaderAdmissionTest {
   }
 
   @Test
-  void shouldReleaseTheHoldOfAReaderThatLeavesWhileItIsAdmitted() {
+  void shouldReleaseTheReadLockWhenAReaderCancelsDuringTheGrant() {
     var client = client(0);
     var calls = read(List.of(client), 10);
     int writes = client.link.writes().size();

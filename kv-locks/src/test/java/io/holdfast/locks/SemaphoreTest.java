@@ -90,7 +90,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldExplainWhyNoPermitWasGranted() {
+  void shouldExplainInTheTimeoutErrorWhyNoPermitWasGranted() {
     acquire(two(alice));
     acquire(two(alice));
 
@@ -206,7 +206,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldRefuseNumbersOutOfRange() {
+  void shouldRejectPermitCountsOutOfRange() {
     assertThrows(InvalidArgumentException.class, () -> alice.locks.semaphore("a", 0));
     assertThrows(
         InvalidArgumentException.class,
@@ -215,7 +215,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldLeaveNothingBehindAfterClose() {
+  void shouldLeakNoKeysAfterTheClientsClose() {
     acquire(two(alice));
     var waiting = two(bob).acquireAsync(Duration.ofSeconds(1));
     world.get(waiting);
@@ -261,7 +261,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldEnforceItsSizeDuringLongHolds() {
+  void shouldEnforceThePermitCountWhilePermitsAreHeldForALongTime() {
     var first = acquire(two(alice));
     acquire(two(alice));
     var waiting = queue(two(bob));
@@ -287,7 +287,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldRespectAPermanentSizeKeyWrittenByAnEarlierRelease() {
+  void shouldEnforceAPermitCountStoredByAnOlderHoldfastVersion() {
     alice.acquire("creates the bucket");
     var named = WriteOptions.DEFAULT.headers(Headers.of("Semaphore-Named", "1"));
     world.get(world.bucket().putAsync("semaphore.a.size", Bytes.utf8("1"), named));

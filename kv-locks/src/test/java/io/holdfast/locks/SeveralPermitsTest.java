@@ -169,7 +169,7 @@ class SeveralPermitsTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTakeAndReleaseOnceWhenRepliesAreLost(Link.Fault fault) {
+  void shouldAcquireAndReleasePermitsOnceWhenRepliesAreLost(Link.Fault fault) {
     alice.link.plan(Link.puts(".held."), fault);
     Hold hold = world.get(request(alice, 3));
     assertEquals(1, available());
@@ -210,7 +210,7 @@ class SeveralPermitsTest {
   }
 
   @Test
-  void shouldFailAWaiterThatNoLongerFitsAfterAResize() {
+  void shouldFailAWaiterWhoseRequestExceedsTheReducedPermitCount() {
     Hold hold = request(alice, 3).join();
     var large = request(bob, 4);
     var small = request(bob, 1);

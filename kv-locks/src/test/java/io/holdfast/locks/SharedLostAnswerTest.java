@@ -57,7 +57,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldGrantATryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
+  void shouldGrantTryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     var tried = world.get(alice.locks.readWriteLock("a").writeLock().tryAcquireAsync());
@@ -67,7 +67,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldQueueOnceWhenTheTicketWriteIsIndeterminate(Link.Fault fault) {
+  void shouldEnqueueAWaiterOnceWhenTheQueueWriteIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     bob.link.plan(QUEUE, fault);
     var waiting = askToWrite(bob);
@@ -105,7 +105,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLeaveTheQueueWhenTheTicketRemovalIsIndeterminate(Link.Fault fault) {
+  void shouldDequeueACancelledWaiterWhenTheRemovalIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     var waiting = askToWrite(bob);
     world.settle();
@@ -149,7 +149,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldAcquireOnePermitWhenTheSizeWriteIsIndeterminate(Link.Fault fault) {
+  void shouldAcquireOnePermitWhenStoringThePermitCountIsIndeterminate(Link.Fault fault) {
     alice.link.plan(Link.puts(".size"), fault);
 
     assertTrue(world.get(alice.locks.semaphore("a", 1).acquireAsync(LONG)).held());

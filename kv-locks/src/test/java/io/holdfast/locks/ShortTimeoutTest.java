@@ -42,7 +42,7 @@ class ShortTimeoutTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldReportAHeldLockAfterOneAttempt(Recipe recipe) {
+  void shouldReturnEmptyPromptlyWhenTheLockIsHeld(Recipe recipe) {
     var release = get(recipe.blocker().tryAcquire(locks, LONG)).orElseThrow();
 
     var attempt = recipe.tryAcquire(locks, SHORT);
@@ -72,7 +72,7 @@ class ShortTimeoutTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldReportAHeldLockToABurstOfCallers(Recipe recipe) {
+  void shouldReturnEmptyToABurstOfCallersWhenTheLockIsHeld(Recipe recipe) {
     assertTrue(get(recipe.blocker().tryAcquire(locks, LONG)).isPresent());
 
     var burst = Stream.generate(() -> recipe.tryAcquire(locks, SHORT)).limit(3_000).toList();
@@ -82,7 +82,7 @@ class ShortTimeoutTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTryOnceWhenNoTimeIsLeft(Recipe recipe) {
+  void shouldTryToAcquireOnceWhenTheTimeoutIsZeroOrNegative(Recipe recipe) {
     for (Duration left : List.of(Duration.ZERO, Duration.ofSeconds(Long.MIN_VALUE))) {
       var release = get(recipe.blocker().tryAcquire(locks, left)).orElseThrow();
       assertTrue(get(recipe.tryAcquire(locks, left)).isEmpty());
@@ -93,7 +93,7 @@ class ShortTimeoutTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldEndAZeroWaitWithinThreeSeconds(Recipe recipe) {
+  void shouldFailAZeroTimeoutAcquireWithinThreeSecondsWhenDisconnected(Recipe recipe) {
     var silent = new LockWorld(1);
     var peer = silent.peer("cut off");
     peer.link.cut();
@@ -108,7 +108,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldTimeOutAnAcquireWithoutQueueingWhenNoTimeIsLeft() {
+  void shouldTimeOutWithoutQueueingWhenTheTimeoutIsNegative() {
     var quiet = new LockWorld(1);
     var peer = quiet.peer("peer");
     quiet.get(peer.locks.mutex("a").acquireAsync(Duration.ZERO));
@@ -122,7 +122,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldCheckALatchOnceWhenNoTimeIsLeft() {
+  void shouldCheckALatchOnceWhenTheTimeoutIsZeroOrNegative() {
     var latch = locks.latch("a", 1);
     assertFalse(get(latch.awaitAsync(Duration.ZERO)));
     get(latch.countDownAsync());
@@ -130,7 +130,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldCompleteABarrierOnANewClient() {
+  void shouldTripABarrierWhenTheLastPartyHasAShortTimeout() {
     var other = world.client("other");
     var first =
         Locks.on(other.store(), LocksOptions.on(other.scheduler()))
@@ -143,7 +143,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldBreakABarrierAfterOneAttempt() {
+  void shouldBreakABarrierWhenAPartysShortTimeoutExpires() {
     var other = world.client("other");
     var first =
         Locks.on(other.store(), LocksOptions.on(other.scheduler()))

@@ -151,7 +151,8 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldStayLockedAfterTheEnclosingWhileHeldReturns() throws InterruptedException {
+  void shouldPreserveALockAcquiredInsideACallbackAfterTheCallbackReturns()
+      throws InterruptedException {
     locks
         .mutex("a")
         .whileHeld(
@@ -203,7 +204,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldEndAnInterruptibleWaitWhenInterrupted() {
+  void shouldThrowFromLockInterruptiblyAndTimedTryLockWhenInterrupted() {
     Thread.currentThread().interrupt();
     assertThrows(InterruptedException.class, lock::lockInterruptibly);
 

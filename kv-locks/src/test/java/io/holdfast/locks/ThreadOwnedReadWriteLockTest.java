@@ -105,7 +105,7 @@ class ThreadOwnedReadWriteLockTest {
   }
 
   @Test
-  void shouldKeepTheHoldsOfThreadsApart() {
+  void shouldNotLetAnotherThreadUnlockOrAcquireAHeldWriteLock() {
     write.lock();
 
     var other =
@@ -131,7 +131,7 @@ class ThreadOwnedReadWriteLockTest {
   }
 
   @Test
-  void shouldNotifyTheListenersOfTheCurrentHold() {
+  void shouldNotifyLossListenersWhenAReadLockReachesItsMaximumHoldTime() {
     var limited = ours.atMost(Duration.ofSeconds(5)).asLock().readLock();
     limited.lock();
     var reasons = new ArrayList<LossReason>();

@@ -63,7 +63,7 @@ class WaitChainTest {
   }
 
   @Test
-  void shouldFollowAWaitThroughAReadWriteLock() throws Exception {
+  void shouldDetectADeadlockThatInvolvesAReadWriteLock() throws Exception {
     assertTrue(on(first, () -> one.mutex("orders").acquire(LONG)).held());
     assertTrue(on(second, () -> two.readWriteLock("stock").readLock().acquire(LONG)).held());
     queued.add(queue(second, two, "orders"));

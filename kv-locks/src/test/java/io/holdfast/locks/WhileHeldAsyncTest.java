@@ -26,7 +26,7 @@ class WhileHeldAsyncTest {
   private final CompletableFuture<String> work = new CompletableFuture<>();
 
   @Test
-  void shouldHoldUntilTheStageCompletesAndReleaseBeforeTheResult() {
+  void shouldHoldTheLockUntilTheAsyncTaskCompletes() {
     var result = mutex.whileHeldAsync(LONG, held -> work);
     world.time.advance(TTL.multipliedBy(2));
     assertFalse(isFree());
@@ -38,7 +38,7 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldReportNoLossAfterAStepOfTheWallClockThatExceedsTheLease() {
+  void shouldNotReportALossAfterAWallClockJumpLongerThanTheLease() {
     var result = mutex.whileHeldAsync(LONG, held -> work);
     world.settle();
 
@@ -49,7 +49,7 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldReportALossAfterASuspendThatExceedsTheLease() {
+  void shouldReportALossWhenSystemSleepOutlastsTheLease() {
     var result = mutex.whileHeldAsync(LONG, held -> work);
     world.settle();
 
@@ -77,7 +77,7 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldReleaseWhenTheTaskReturnsNoStage() {
+  void shouldReleaseTheLockWhenTheTaskReturnsNull() {
     assertInstanceOf(NullPointerException.class, failure(mutex.whileHeldAsync(LONG, held -> null)));
     assertTrue(isFree());
   }
@@ -111,7 +111,7 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldNotStartTheTaskOfAWithdrawnRequest() {
+  void shouldNotStartTheTaskIfTheCallerCompletesTheFutureBeforeTheGrant() {
     var blocker = bob.acquire("a");
     var started = new AtomicBoolean();
     var result =

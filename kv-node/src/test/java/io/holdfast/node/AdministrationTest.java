@@ -52,7 +52,7 @@ class AdministrationTest {
   }
 
   @Test
-  void shouldRequireAnExplicitGrantAndLeaveNoFileWithoutOne() throws Exception {
+  void shouldRequireAnExplicitPermissionForBackupsAndQuotaChanges() throws Exception {
     var users =
         AccessRules.ofUsers(
             List.of(user("app", ">"), user("backup", ">", "$HOLDFAST.API.ADMIN.BACKUP")));
@@ -77,7 +77,7 @@ class AdministrationTest {
   }
 
   @Test
-  void shouldRememberThatTheQuotaWasRemovedUntilItIsReset() throws Exception {
+  void shouldPreserveADisabledQuotaAcrossARestart() throws Exception {
     HoldfastNode.builder().data(folder).noQuota().start().close();
 
     try (var node = HoldfastNode.builder().data(folder).start()) {
@@ -88,7 +88,7 @@ class AdministrationTest {
   }
 
   @Test
-  void shouldLetAQuotaCallbackWaitForTheStore() throws Exception {
+  void shouldNotDeadlockWhenAQuotaCallbackBlocksOnTheStore() throws Exception {
     try (var node = HoldfastNode.builder().data(folder).start()) {
       // Repeated, because a callback on a completed future runs on this thread.
       for (int i = 0; i < 20; i++) {
@@ -103,7 +103,7 @@ class AdministrationTest {
   }
 
   @Test
-  void shouldBeAliveWhileStartingAndNotAfterAFatalFailure() throws Exception {
+  void shouldPassTheLivenessProbeFromStartupUntilAFatalFailure() throws Exception {
     InetSocketAddress http = OwnAddress.choose().free(1).get(0);
     var whileStarting = new CopyOnWriteArrayList<Integer>();
     var meters = new SimpleMeterRegistry();

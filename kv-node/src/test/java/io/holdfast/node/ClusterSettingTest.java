@@ -32,7 +32,7 @@ class ClusterSettingTest {
   }
 
   @Test
-  void shouldWaitUntilItsNameResolvesToThisMachine() throws Exception {
+  void shouldWaitUntilTheNodesHostNameResolvesToThisMachine() throws Exception {
     var previousPod = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1}); // RFC 5737
     var answers =
         new ArrayDeque<>(
@@ -60,7 +60,7 @@ class ClusterSettingTest {
   }
 
   @Test
-  void shouldRejectAnElectionTimeoutOutOfRangeOrWithoutACluster() {
+  void shouldRejectAnElectionTimeoutThatIsOutOfRangeOrSetWithoutACluster() {
     var brief = assertThrows(InvalidArgumentException.class, () -> with(Duration.ofMillis(99)));
     var nobody =
         assertThrows(

@@ -76,7 +76,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldReportTheRealAddressOfAFreePort() throws Exception {
+  void shouldReportTheAssignedPortWhenListeningOnPortZero() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var other = HoldfastNode.builder().memory().listen(0).start()) {
       int port = node.address().orElseThrow().getPort();
@@ -101,7 +101,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldKeepItsQuotaUntilAnotherOneIsGiven() throws Exception {
+  void shouldPreserveTheQuotaAcrossRestartsUnlessReconfigured() throws Exception {
     try (var node = durable().quota(10_000).start()) {
       var bucket = node.store().createBucket(BucketConfig.of("b"));
       bucket.put("key", "kept");
@@ -157,7 +157,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldLeaveNoDirectoryWhenItCannotListen() throws Exception {
+  void shouldLeaveNoDataDirectoryWhenListeningFails() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
 
@@ -170,7 +170,7 @@ class HoldfastNodeTest {
   }
 
   @Test
-  void shouldNameAPortInUseAndLeaveTheDirectoryFree() throws Exception {
+  void shouldReportAPortInUseAndUnlockTheDataDirectory() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
       var failure =

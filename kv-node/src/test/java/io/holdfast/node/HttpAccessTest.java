@@ -33,7 +33,7 @@ class HttpAccessTest {
     "192.0.2.1, 192.0.2.2, true, false, false, false",
     "192.0.2.1, 192.0.2.2, true, true, false, true"
   })
-  void shouldExposeNoMoreThanTheClientPort(
+  void shouldRestrictHttpAccessAtLeastAsStrictlyAsTheNatsPort(
       String from,
       String host,
       boolean insecure,
@@ -52,7 +52,7 @@ class HttpAccessTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 200", "192.0.2.1, 403"})
-  void shouldKeepTheStatusPageLocal(String from, int status) throws Exception {
+  void shouldServeTheStatusPageOnlyToLoopbackClients(String from, int status) throws Exception {
     var page =
         MonitoringServer.localOnly(
             any -> CompletableFuture.completedStage(Answer.text(200, "status")));
@@ -61,7 +61,7 @@ class HttpAccessTest {
 
   @ParameterizedTest
   @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
-  void shouldServeOtherMachinesOverHttpsOnlyWithUsersAndAnOpenClientPort(
+  void shouldAllowRemoteHttpsOnlyIfAuthenticationIsOnAndTheNatsPortIsExposed(
       boolean users, boolean remote, boolean allowed) throws Exception {
     try (var access =
         new HttpAccess(
@@ -73,7 +73,7 @@ class HttpAccessTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 200", "192.0.2.1, 403"})
-  void shouldKeepTheMetricsLocalUnlessExposed(String from, int status) throws Exception {
+  void shouldServeUnexposedMetricsOnlyToLoopbackClients(String from, int status) throws Exception {
     var page =
         MonitoringServer.unexposed(
             () -> CompletableFuture.completedStage(Answer.text(200, "up 1")));
@@ -81,7 +81,7 @@ class HttpAccessTest {
   }
 
   @Test
-  void shouldAcceptAnotherAddressOnlyIfExposed() {
+  void shouldAcceptANonLoopbackAddressOnlyIfHttpIsExposed() {
     var settings = new HttpSettings("192.0.2.1", 0, false);
     assertEquals("192.0.2.1", settings.address(true).getHostAddress());
     assertThrows(InvalidArgumentException.class, () -> settings.address(false));

@@ -84,7 +84,7 @@ class MonitoringEndpointsTest {
   }
 
   @Test
-  void shouldShowTheStatus() throws Exception {
+  void shouldServeTheNodeStatusAsJson() throws Exception {
     try (var node =
         HoldfastNode.builder()
             .data(directory.resolve("data"))
@@ -133,14 +133,14 @@ class MonitoringEndpointsTest {
 
   @Test
   @Tag("G44")
-  void shouldRefuseTheStatusUnderAForeignHostName() throws Exception {
+  void shouldRejectAStatusRequestWithAnUnknownHostHeader() throws Exception {
     try (var node = HoldfastNode.builder().memory().http(0).start()) {
       assertTrue(status(node, "other.test", "").startsWith("HTTP/1.1 403"));
     }
   }
 
   @Test
-  void shouldNameAClusterNodeInTheStatus() throws Exception {
+  void shouldIncludeTheClusterNodeNameInTheStatus() throws Exception {
     var peers = Map.of("n1", OwnAddress.choose().free(1).get(0));
     try (var node =
         HoldfastNode.builder()
@@ -207,7 +207,7 @@ class MonitoringEndpointsTest {
   }
 
   @Test
-  void shouldShowTheNodesMetersInTheCallersRegistryToo() throws Exception {
+  void shouldPublishMetersToBothASuppliedRegistryAndTheMetricsEndpoint() throws Exception {
     var registry = new SimpleMeterRegistry();
     try (var node = HoldfastNode.builder().memory().meters(registry).http(0).start()) {
       node.store().createBucket(BucketConfig.of("b"));

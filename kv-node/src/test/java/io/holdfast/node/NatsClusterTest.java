@@ -188,7 +188,7 @@ class NatsClusterTest {
   }
 
   @Test
-  void shouldGiveAQueueGroupEachRepublishedChangeOnce() throws Exception {
+  void shouldDeliverEachRepublishedChangeToAQueueGroupOnce() throws Exception {
     List<Subscription> members =
         clients.stream().map(each -> each.subscribe("changes.>", "g")).toList();
     List<Subscription> plain = clients.stream().map(each -> each.subscribe("changes.>")).toList();
@@ -207,7 +207,7 @@ class NatsClusterTest {
   }
 
   @Test
-  void shouldShareANamedConsumerAndKeepItThroughAStepDown() throws Exception {
+  void shouldShareAConsumersPositionAcrossNodesAndALeaderChange() throws Exception {
     bucket("N", "", 4);
     for (int i = 0; i < 3; i++) {
       api(
@@ -264,7 +264,7 @@ class NatsClusterTest {
   }
 
   @Test
-  void shouldContinueAWatchOfAStoppedNodeWithoutANewConsumer() throws Exception {
+  void shouldResumeAWatchWithTheSameConsumerAfterItsNodeStops() throws Exception {
     bucket("W", "", 1);
     int node = (leader("W") + 1) % 3;
     Connection watcher = clients.get(node);
@@ -346,7 +346,7 @@ class NatsClusterTest {
   }
 
   @Test
-  void shouldKeepReadersFromDeletingDurableConsumersThroughAnyNode() throws Exception {
+  void shouldForbidReadOnlyUsersToDeleteDurableConsumersOnEveryNode() throws Exception {
     clients
         .get(0)
         .keyValueManagement()

@@ -34,7 +34,7 @@ class ReplicasTest {
   }
 
   @Test
-  void shouldAcceptAsManyReplicasAsThereAreMembers() throws Exception {
+  void shouldLimitTheReplicaCountToTheNumberOfClusterMembers() throws Exception {
     var free = OwnAddress.choose().free(4);
     var addresses = Map.of("n1", free.get(0), "n2", free.get(1), "n3", free.get(2));
     for (String name : addresses.keySet()) {

@@ -134,7 +134,7 @@ class ClusterBirthTest {
 
   /** As when {@code --new-cluster} is left in the script that starts it. */
   @Test
-  void shouldRejectAFounderThatLostItsDirectoryEvenWithNewCluster() throws Exception {
+  void shouldRejectAWipedInitialMemberEvenIfItRequestsANewCluster() throws Exception {
     begin("one");
     store("n3").close();
     for (int i = 0; i < 5; i++) {
@@ -177,7 +177,7 @@ class ClusterBirthTest {
   }
 
   @Test
-  void shouldNotBootstrapFromADirectoryWithoutABootstrapRecord() throws Exception {
+  void shouldNotBootstrapANewClusterWithAnOldClustersDirectory() throws Exception {
     begin("old");
     stop();
     forgetBegin("old");
@@ -228,7 +228,7 @@ class ClusterBirthTest {
 
   /** What it wrote on its own it would bring into the cluster. */
   @Test
-  void shouldNotOpenAnUnbootstrappedClusterDirectoryStandalone() {
+  void shouldRejectStandaloneUseOfAClusterDirectoryEvenBeforeBootstrap() {
     open("n1", "one", options("n1").begin());
     store("n1").close();
 
@@ -244,7 +244,7 @@ class ClusterBirthTest {
 
   /** It would elect itself, and acknowledge what the others never get. */
   @Test
-  void shouldNotLetAFounderVoteAloneAfterItsMemberListChanged() throws Exception {
+  void shouldKeepAnInitialMemberInItsClusterWhenRestartedWithAOneNodeList() throws Exception {
     for (String name : NAMES) {
       // Nobody is elected before all have begun, and the first one is closed.
       open(name, "one", options(name).electionTimeout(Duration.ofSeconds(8)).begin());
@@ -276,7 +276,7 @@ class ClusterBirthTest {
 
   /** Guarantee G16: a failed sync is never tried again. */
   @Test
-  void shouldStopAFounderThatCannotStoreItsBootstrapRecord() throws Exception {
+  void shouldStopAnInitialMemberThatCannotStoreItsBootstrapRecord() throws Exception {
     var failing = new AtomicBoolean();
     var fatal = new CompletableFuture<Throwable>();
     var disk =

@@ -42,7 +42,7 @@ class ClusterOverloadTest {
 
   /** At the leader, and at both nodes that send on what they are asked. */
   @Test
-  void shouldRejectExcessWritesBeforeLoggingOnEachNode() throws Exception {
+  void shouldRejectExcessWritesOnEveryNodeWithoutApplyingThem() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.batches(SMALL))) {
       once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
       for (int number = 1; number <= 3; number++) {

@@ -76,7 +76,7 @@ class ClusterStoreTest {
 
   @Test
   @Tag("G1")
-  void shouldWriteAtEachNodeAndReadItAtEveryOther() throws Exception {
+  void shouldReadTheLatestWriteOnEveryNodeWhicheverNodeWroteIt() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.builder("B").history(3).build()));
     long revision = 0;
     for (int round = 0; round < 10; round++) {
@@ -94,7 +94,7 @@ class ClusterStoreTest {
 
   /** What was forwarded is answered after it is applied here, so that even a local read sees it. */
   @Test
-  void shouldReadItsOwnForwardedWritesLocally() throws Exception {
+  void shouldReturnANodesForwardedWriteInItsNextLocalRead() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     for (int i = 0; i < 50; i++) {
       for (int node = 1; node <= 3; node++) {

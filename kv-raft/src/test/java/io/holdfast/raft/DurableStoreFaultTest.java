@@ -127,7 +127,7 @@ class DurableStoreFaultTest {
 
   /** Guarantee G16. */
   @Test
-  void shouldStopDuringAFailingSyncAndReportTheCause() throws InterruptedException {
+  void shouldStopTheStoreAndReportTheCauseWhenASyncFails() throws InterruptedException {
     var answeredWhenTold = new AtomicBoolean();
     var writes = new CopyOnWriteArrayList<CompletableFuture<Outcome>>();
     var options =

@@ -62,7 +62,7 @@ class DurableStoreTest {
 
   /** Guarantee G5: the table of remembered requests is state like any other. */
   @Test
-  void shouldAnswerARetriedWriteWithItsFirstOutcomeAfterARestart() throws InterruptedException {
+  void shouldDeduplicateARetriedWriteAfterARestart() throws InterruptedException {
     var write = request(1);
     Outcome first;
     try (var store = open()) {

@@ -97,7 +97,7 @@ class DurableStoreTimeTest {
 
   /** On a busy machine ticks come late, again and again; time must not fall behind for it. */
   @Test
-  void shouldExpireOnTimeWhenEveryTickIsLate() throws InterruptedException {
+  void shouldExpireAKeyOnTimeEvenIfTheTimerAlwaysFiresLate() throws InterruptedException {
     try (var store = open()) {
       grant(store);
 

@@ -110,7 +110,7 @@ class FullDiskTest {
 
   /** An entry larger than what is left, which was taken in before anybody could know. */
   @Test
-  void shouldCompleteWritesThatWaitForSpaceAndRejectNewOnes() throws InterruptedException {
+  void shouldApplyStalledWritesOnceDiskSpaceIsFreed() throws InterruptedException {
     disk.capacity(3 * SEGMENT_BYTES + MEBIBYTE);
     var faulty = new FaultyDisk(disk);
     try (var store = open(faulty, Fsync.SYNC)) {

@@ -42,7 +42,8 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldKeepDataWhenGroupImplementationsAlternateOnOneDirectory() throws InterruptedException {
+  void shouldPreserveDataWhenSwitchingBetweenConsensusImplementations()
+      throws InterruptedException {
     long revision = 0;
     for (int round = 0; round < ROUNDS; round++) {
       try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
@@ -60,7 +61,7 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldStartANewTermAndRecordItsMemberOnEachOpen() {
+  void shouldLogTheSameMembershipEntryInANewRaftTermOnEveryStart() {
     for (int round = 0; round < 4; round++) {
       open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open).close();
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class LeaderRemovalTest {
   @Test
-  void shouldContinueWithoutANodeThatIsDown(@TempDir Path folder) throws Exception {
+  void shouldRemoveTheLeaderWhileAnotherNodeIsDown(@TempDir Path folder) throws Exception {
     try (var nodes = new TestCluster(folder, 4)) {
       nodes.begin(options -> options);
       TestCluster.once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));

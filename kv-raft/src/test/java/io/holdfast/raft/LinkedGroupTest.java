@@ -66,7 +66,7 @@ class LinkedGroupTest {
   /** The leader and one follower are no majority of the two new voters. */
   @Test
   @Tag("G1")
-  void shouldNotConfirmReadsOnALeaderOutsideTheNewVoters() throws Exception {
+  void shouldFailLinearizableReadsOnALeaderThatIsRemovingItself() throws Exception {
     Leading leading = group.leader();
     write(leading, 0, 1);
     group.nodes().stream().filter(each -> each != leading.node()).findFirst().orElseThrow().close();
@@ -103,7 +103,7 @@ class LinkedGroupTest {
   }
 
   @Test
-  void shouldConfirmReadsOnEveryNode() throws Exception {
+  void shouldServeLinearizableReadsOnEveryNode() throws Exception {
     Leading leading = group.leader();
     for (int i = 0; i < 20; i++) {
       var expected = write(leading, i, 1).get(0);

@@ -176,7 +176,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldReplaceANodeThatHasLostItsDirectoryAndNeverLetTheOldOneVote() throws Exception {
+  void shouldReplaceAWipedNodeAndRejectItsOldInstance() throws Exception {
     startThree();
     String lost = follower();
     store(lost).close();
@@ -206,7 +206,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldAcceptAJoinTokenForOneDirectoryOnly() throws Exception {
+  void shouldRejectAJoinTokenReusedFromAnotherDataDirectory() throws Exception {
     startThree();
     String token = once(() -> now(cluster("n1").add("n4", address("n4"))));
     open("n4", ClusterOptions.join("n4", token));
@@ -305,7 +305,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldRemoveItsOwnLeader() throws Exception {
+  void shouldKeepAcceptingWritesAfterTheLeaderRemovesItself() throws Exception {
     startThree();
     String leader = leader();
 
@@ -367,7 +367,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldRejectInvalidChangesAndThoseThatLoseTheQuorum() throws Exception {
+  void shouldRejectMembershipChangesThatAreInvalidOrWouldLoseTheQuorum() throws Exception {
     startThree();
     refused("already", () -> now(cluster("n1").add("n2", address("n5"))));
     refused("same peer address", () -> now(cluster("n1").add("n9", address("n2"))));

@@ -91,7 +91,7 @@ class MissedMembershipChangeTest {
   }
 
   @Test
-  void shouldElectACandidateThatIsMissingFromTheVotersConfiguration() throws Exception {
+  void shouldElectANewMemberEvenIfAVoterMissedItsAddition() throws Exception {
     addFourthNode();
     transferTo("n1");
     once(() -> Waiting.on(control("n1").remove("n3").thenApply(done -> true)));
@@ -105,7 +105,7 @@ class MissedMembershipChangeTest {
   }
 
   @Test
-  void shouldRequireTheNewJoinTokenAfterANodeIsHealed() throws Exception {
+  void shouldRejectTheOldJoinTokenWhenReplacingAWipedNode() throws Exception {
     open("n2", ClusterOptions.of("n2", founders));
     String old = addFourthNode();
     nodes.stop(4);

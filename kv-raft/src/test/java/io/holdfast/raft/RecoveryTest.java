@@ -102,7 +102,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldIssueHigherTokensAfterEachRestore() throws Exception {
+  void shouldIssueHigherFencingTokensAfterEachRestore() throws Exception {
     FencingToken last = populate().token();
     for (String name : List.of("first", "second")) {
       RECOVERY.restore(backup(), folder.resolve(name));
@@ -111,7 +111,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldRequireATokenFloorIfTheClockIsBehind() throws Exception {
+  void shouldRequireAMinimumFencingTokenToRestoreIfTheClockIsBehind() throws Exception {
     var floor = new FencingToken(populate().token().incarnation() + 1_000_000, 77);
     assertMessage(
         "--token-floor",
@@ -131,7 +131,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldRejectEveryTruncationAndFlipAndANewerVersion() throws Exception {
+  void shouldRejectABackupThatIsTruncatedCorruptOrFromANewerRelease() throws Exception {
     populate();
     byte[] whole = Files.readAllBytes(backup());
     for (int at = 0; at < whole.length; at++) {
@@ -192,7 +192,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldFinishARecoveryThatIsInterruptedAfterEveryMove() throws Exception {
+  void shouldFinishARecoveryDespiteACrashAfterEveryFileMove() throws Exception {
     Entry last = populate(open(target()));
     var crashing =
         new ForwardingDisk(Disk.real()) {
@@ -221,7 +221,7 @@ class RecoveryTest {
   }
 
   @Test
-  void shouldStartARestoredClusterOnlyAtItsFirstNode() throws Exception {
+  void shouldRejectARestoredDirectoryOnAnyNodeButTheFirst() throws Exception {
     populate();
     try (var cluster = new TestCluster(folder, 3)) {
       RECOVERY.restore(backup(), cluster.directory(2));

@@ -82,7 +82,7 @@ class RefusedWritesTest {
    * Guarantee G5: our clients' requests are answered the same after a restart, refused ones too.
    */
   @Test
-  void shouldLogARejectionThatMustBeDeduplicated() throws InterruptedException {
+  void shouldReturnTheOriginalRejectionToAWriteRetriedAfterARestart() throws InterruptedException {
     Outcome first;
     try (var store = open()) {
       store.bucket("data").put("key", Bytes.utf8("value"));

@@ -21,7 +21,7 @@ class SlowLeaderTest {
   @TempDir Path folder = Path.of("");
 
   @Test
-  void shouldHandOverAndNameTheSlowDisk() throws Exception {
+  void shouldTransferLeadershipAndReportTheLeadersSlowDisk() throws Exception {
     List<FaultyDisk> disks = List.of(new FaultyDisk(), new FaultyDisk(), new FaultyDisk());
     var limits = new DiskLimits(Duration.ofSeconds(1), Duration.ofMinutes(2));
     var recovered = new CountDownLatch(1);

@@ -22,7 +22,7 @@ class SlowStartTest {
   @TempDir Path folder = Path.of("");
 
   @Test
-  void shouldWaitForAsLongAsReplayAdvances() throws Exception {
+  void shouldNotTimeOutOnStartupWhileLogReplayMakesProgress() throws Exception {
     try (var store = DurableStore.open(DurableStoreOptions.at(folder).build())) {
       Bucket bucket = store.createBucket(BucketConfig.of("B"));
       for (int i = 0; i < 50; i++) {

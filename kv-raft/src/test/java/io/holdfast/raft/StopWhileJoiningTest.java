@@ -25,7 +25,7 @@ class StopWhileJoiningTest {
 
   /** As long as it stayed in its group it could be elected, and refuse every write. */
   @Test
-  void shouldCloseTheGroupAndFailToOpenWhenStoppedWhileJoining(@TempDir Path folder)
+  void shouldFailToOpenAndReleaseResourcesWhenStoppedWhileJoining(@TempDir Path folder)
       throws Exception {
     var address = OwnAddress.choose().free(1).get(0);
     var cluster = ClusterOptions.of("n1", Map.of("n1", address));

@@ -31,12 +31,12 @@ class FleetSimulationTest {
   private static final Set<String> AS_PROMISED = Set.of(AGAIN);
 
   @Test
-  void shouldKeepItsGuaranteesInEverySchedule() throws IOException {
+  void shouldViolateNoJobGuaranteeInAnySimulation() throws IOException {
     check(world -> FleetSimulation.run(world, AS_PROMISED));
   }
 
   @Test
-  void shouldKeepItsGuaranteesWhenSomeProcessesSpreadTheirJobs() throws IOException {
+  void shouldViolateNoJobGuaranteeWhenJobsAreSpreadAcrossProcesses() throws IOException {
     check(FleetSimulation::runSpread);
   }
 
@@ -69,18 +69,18 @@ class FleetSimulationTest {
   }
 
   @Test
-  void shouldNoticeATickThatIsRunTwice() {
+  void shouldReportAViolationWhenAnAtMostOnceJobRunsTwice() {
     expectRed("AT MOST ONCE", Set.of(ONCE, AGAIN));
   }
 
   @Test
-  void shouldNoticeATickThatIsNeverDone() {
+  void shouldReportAViolationWhenAnAtLeastOnceJobNeverCompletes() {
     expectRed("AT LEAST ONCE", Set.of());
   }
 
   @Test
   @Tag("extended")
-  void shouldRepeatAScheduleExactly() {
+  void shouldProduceTheSameTraceForTheSameSeed() {
     for (long seed = 1; seed <= 2; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "seed " + seed);
     }

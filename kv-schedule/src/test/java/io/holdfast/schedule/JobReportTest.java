@@ -27,7 +27,7 @@ class JobReportTest {
   private final SplittableRandom random = new SplittableRandom(3);
 
   @Test
-  void shouldNoticeThatNoProcessOrNoLeaderRunsAJob() {
+  void shouldReportAJobThatHasNoProcessOrIsOverdue() {
     Jobs first = start(job("poll", Duration.ofSeconds(1)));
     for (int second = 0; second < 200; second++) {
       time.advance(Duration.ofSeconds(1));

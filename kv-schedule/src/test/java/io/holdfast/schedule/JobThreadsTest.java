@@ -112,7 +112,7 @@ class JobThreadsTest {
 
   /** The work advances time by itself, so nobody waits. */
   @Test
-  void shouldNameTheJobThatIgnoresItsInterruption() {
+  void shouldLogTheNameAndStackOfAJobThatIgnoresInterruption() {
     var time = new VirtualScheduler(1);
     var stubborn = new AtomicReference<RunningWork>();
     var job =

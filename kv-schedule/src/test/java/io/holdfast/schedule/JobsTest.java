@@ -257,7 +257,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldInterruptARunWhenTheTermIsLost() {
+  void shouldInterruptARunWhenLeadershipIsLost() {
     length = Duration.ofMinutes(10);
     var a = process("a", job());
     passTo("00:01:10");
@@ -300,7 +300,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldClearATriggerEvenIfATickIsDueAfterEveryRun() {
+  void shouldClearAManualTriggerWhenTheNextScheduledRunStarts() {
     length = Duration.ofSeconds(70);
     process("a", job());
     passTo("00:01:30");
@@ -348,7 +348,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldResumeOnceFutureDatedRunsAreDeleted() {
+  void shouldResumeSchedulingOnceFutureDatedRunRecordsAreDeleted() {
     var a = new Member("a");
     a.scheduler.wallError(Duration.ofHours(1));
     a.jobs.start(job());
@@ -393,7 +393,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldKeepTheLastRunsOnly() {
+  void shouldRetainOnlyTheConfiguredNumberOfRecentRuns() {
     var a = process("a", job().keeping(3));
     passTo("00:05:30");
 

@@ -42,7 +42,7 @@ class LongRunTest {
               TimedWork.start(scheduler, Duration.ofMillis(10), run, polls::add));
 
   @Test
-  void shouldLogCountAndShowAnOverrun() {
+  void shouldReportAnOverrunInLogsMetricsAndRunStatus() {
     var jobs = start("a", report(true));
     try (var log = new LogText()) {
       pass(64);
@@ -63,7 +63,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldNotCountTheTicksOfAPausedJob() {
+  void shouldReportNoOverrunOrSkippedTicksWhileAJobIsPaused() {
     var jobs = start("a", report(true));
     pass(10);
     get(jobs.pauseAsync("report"));
@@ -98,7 +98,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldRecordAnIgnoredTimeLimitAtOnceAndFailTheRunWhenItEnds() {
+  void shouldReportARunThatIgnoresItsTimeLimitWhileItIsStillActive() {
     var jobs = start("a", report(false).timeLimit(Duration.ofSeconds(1)));
     for (int second = 0; second < 60 && reports.isEmpty(); second++) {
       pass(1);
@@ -121,7 +121,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldHandOverTheOtherJobsWhileARunDrains() {
+  void shouldHandOverIdleJobsWhileADrainWaitsForALongRun() {
     var old = start("a", poll, report(true).rerunning());
     var next = start("b", poll, report(true).rerunning());
     pass(10);
@@ -143,7 +143,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldHandOverToAProcessThatStartsDuringTheDrain() {
+  void shouldHandOverIdleJobsToAProcessThatStartsDuringADrain() {
     var old = start("a", poll, report(true));
     pass(10);
     var drained = old.drainAsync(Duration.ofMinutes(5));
@@ -158,7 +158,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldNotHandOverADrainingRunToAnEarlierVersion() {
+  void shouldKeepLeadershipDuringADrainIfTheSuccessorIsAnOlderVersion() {
     var old = start("a", report(true));
     var earlier =
         Elections.on(store, options("b").bucket(Jobs.BUCKET))
@@ -176,7 +176,7 @@ class LongRunTest {
   }
 
   @Test
-  void shouldHoldBackAJobWhoseRunOutlastsCloseUntilTheLeaseExpires() {
+  void shouldDelayARerunUntilTheLeaseExpiresIfTheRunOutlastsADrain() {
     var old = start("a", poll, report(false).rerunning());
     start("b", poll, report(false).rerunning());
     pass(10);

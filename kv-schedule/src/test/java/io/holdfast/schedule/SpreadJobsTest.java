@@ -131,7 +131,7 @@ class SpreadJobsTest {
   }
 
   @Test
-  void shouldRefuseAJobAfterADrain() {
+  void shouldRejectAddingAJobAfterADrain() {
     var jobs = start("a", SPREAD, 0);
     get(jobs.drainAsync(PERIOD));
 
@@ -154,7 +154,7 @@ class SpreadJobsTest {
   }
 
   @Test
-  void shouldLoseNoTickWhileTheOptionIsRolledOutAndBack() {
+  void shouldSkipNoTickWhileJobSpreadingIsEnabledAndDisabledAgain() {
     var plain = start("plain", JobOptions.DEFAULT, 6);
     var first = start("a", SPREAD, 6);
     var second = start("b", SPREAD, 6);
@@ -179,7 +179,7 @@ class SpreadJobsTest {
   }
 
   @Test
-  void shouldStopAllRunsUnderALeaderThatIgnoresDrainLocks() {
+  void shouldStopAllRunsWhenAnOlderVersionBecomesLeader() {
     length = Duration.ofHours(1);
     var first = start("a", SPREAD, 0);
     var old = world.client("old");
@@ -239,7 +239,7 @@ class SpreadJobsTest {
   }
 
   @Test
-  void shouldLoseNoTickOfAJobThatOnlyItsOwnerRemoves() {
+  void shouldMoveAJobWithoutSkippingATickWhenOnlyItsOwnerRemovesIt() {
     length = Duration.ofSeconds(1);
     var processes = Map.of("a", start("a", SPREAD, 1), "b", start("b", SPREAD, 1));
     passUntilASecondBeforeTheSecondRun();
@@ -278,7 +278,7 @@ class SpreadJobsTest {
   }
 
   @Test
-  void shouldHaveMetersOnlyForTheJobsThatAreDefined() {
+  void shouldUnregisterTheMetersOfARemovedJob() {
     var registry = new SimpleMeterRegistry();
     var process = world.client("a");
     var jobs = Jobs.on(process.store(), options(process).meters(registry));

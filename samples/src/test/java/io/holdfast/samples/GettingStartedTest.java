@@ -28,7 +28,7 @@ class GettingStartedTest {
   @TempDir Path project;
 
   @Test
-  void shouldCollectInvoicesInProcessAndOnAServer() throws Exception {
+  void shouldRunTheDocumentedProjectEmbeddedAndAgainstAServer() throws Exception {
     Path classes = compile();
     // In the project's folder, where the data goes too.
     assertCollects(run(classes));

@@ -58,7 +58,7 @@ class JUnitSampleTest {
   }
 
   @Test
-  void shouldGiveTheLockOfAStalledProcessToAnother(
+  void shouldGrantALockToAnotherProcessWhenItsHolderIsPaused(
       HoldfastProcess a, HoldfastProcess b, HoldfastTime time) throws Exception {
     var first = a.locks().mutex("invoice/42").acquire(Duration.ofSeconds(10));
     a.pause();
@@ -73,7 +73,8 @@ class JUnitSampleTest {
   }
 
   @Test
-  void shouldReadBackWhenAnAnswerIsLost(HoldfastProcess process) throws Exception {
+  void shouldApplyAWriteButReportItAsIndeterminateWhenTheReplyIsLost(HoldfastProcess process)
+      throws Exception {
     var invoices = process.store().createBucket(BucketConfig.of("invoices"));
     process.dropNextAnswer("invoices");
 

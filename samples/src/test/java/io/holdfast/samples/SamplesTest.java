@@ -43,7 +43,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldRunTheReadmeExamplesWithTheSettingFromItsShellSection() throws InterruptedException {
+  void shouldRunTheReadmeExamplesAndApplyTheDocumentedPoolSize() throws InterruptedException {
     var storage = new MutexSample.FencedStorage();
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("app-settings")).put("limits.parallel", "16");
@@ -110,7 +110,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldWorkWhileLeading() throws InterruptedException {
+  void shouldUseOneFencingTokenPerLeadershipInTheLeaderSample() throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start()) {
       var first = LeaderSample.run(node.store(), new LeaderSample.Work(2));
       var second = LeaderSample.run(node.store(), new LeaderSample.Work(2));
@@ -121,7 +121,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldReadItsOwnPriceThroughTheCache() throws InterruptedException {
+  void shouldReadTheWrittenPriceInTheCacheSample() throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start();
         var threads = ThreadScheduler.create("test")) {
       var prices = node.store().createBucket(BucketConfig.of("prices"));
@@ -143,7 +143,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldFollowAChangedValue() throws Exception {
+  void shouldResizeThePoolWhenItsSettingChanges() throws Exception {
     var resized = new CompletableFuture<Integer>();
     var pool =
         new ThreadPoolExecutor(1, 64, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(100)) {
@@ -206,7 +206,7 @@ class SamplesTest {
   }
 
   @Test
-  void shouldLoseAnUpdateWithoutTheFenceAndNoneWithIt() throws SQLException {
+  void shouldLoseAnUpdateOnlyWithoutFencing() throws SQLException {
     assertEquals(10, FencingSample.run(new FencingSample.OpenAccount()));
     try (var database = DriverManager.getConnection("jdbc:h2:mem:")) {
       assertEquals(15, FencingSample.run(new FencingSample.FencedAccount(database)));

@@ -121,12 +121,12 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldRunAStageMethodOnTheCallersThread() throws Exception {
+  void shouldRunAMethodReturningAFutureOnTheCallersThread() throws Exception {
     assertSame(Thread.currentThread(), service.stage(CompletableFuture.completedFuture(1)).get());
   }
 
   @Test
-  void shouldKeepTheLockOfACancelledStageUntilItsWorkEnds() throws Exception {
+  void shouldHoldTheLockUntilTheWorkCompletesWhenItsFutureIsCancelled() throws Exception {
     var work = new CompletableFuture<String>();
     service.stage(work).cancel(true);
     var next = locks.mutex("stage").acquireAsync(Duration.ofMillis(200));
@@ -136,7 +136,7 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldAdmitOnlyAsManyCallsAsPermits() throws Exception {
+  void shouldRejectACallWhenAllSemaphorePermitsAreTaken() throws Exception {
     Hold first = locks.semaphore("pool", 2).acquireAsync(LONG).get();
     service.pooled();
     Hold second = locks.semaphore("pool", 2).acquireAsync(LONG).get();
@@ -151,7 +151,7 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldObserveEachAcquireUnderItsTemplate() throws Exception {
+  void shouldTagEachAcquireObservationWithTheLockNameTemplate() throws Exception {
     observed.clear();
     service.item(1, () -> 1);
     Hold other = locks.mutex("item:2").acquireAsync(LONG).get();
@@ -161,7 +161,7 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldLogTheInnermostLock() throws Exception {
+  void shouldPutTheInnermostLockAndItsTokenInTheLoggingMdc() throws Exception {
     // The tests' logger discards the MDC, and SLF4J has no public way to replace it.
     var install = MDC.class.getDeclaredMethod("setMDCAdapter", MDCAdapter.class);
     install.setAccessible(true);
@@ -185,7 +185,7 @@ class AnnotationOptionsTest {
 
   @Test
   @SuppressWarnings("unchecked")
-  void shouldCampaignWhenALazyBeanNeedsLeadership() throws Exception {
+  void shouldStartCampaigningWhenALazyBeanNeedsLeadership() throws Exception {
     Consumer<List<String>> chore = context.getBean("chore", Consumer.class);
     var runs = new CopyOnWriteArrayList<String>();
     Applications.await(
@@ -197,7 +197,7 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldPrintTheTermOfAnEvent() throws Exception {
+  void shouldIncludeTheElectionAndEpochInALeaderEventsToString() throws Exception {
     try (var listening = Applications.start(Listening.class, Applications.MEMORY)) {
       var event = listening.getBean(Listening.class).granted.get();
       assertEquals(

@@ -92,7 +92,7 @@ class ClockStepTest {
   }
 
   @Test
-  void shouldNotReportAStepOfTheWallClockAsALoss() throws Exception {
+  void shouldNotReportALostLockWhenTheWallClockJumps() throws Exception {
     try (var context = Applications.start(Beans.class, Applications.MEMORY)) {
       var time = context.getBean(SteppedTime.class);
       var service = context.getBean(Service.class);

@@ -21,7 +21,7 @@ class LeasesBeanTest {
   }
 
   @Test
-  void shouldBeAMemberWhileTheApplicationRuns() throws Exception {
+  void shouldRemainAGroupMemberUntilTheApplicationStops() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var leases = Leases.on(node.store())) {
       Group shop = leases.group("shop");

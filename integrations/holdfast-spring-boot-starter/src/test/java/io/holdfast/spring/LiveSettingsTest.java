@@ -79,7 +79,7 @@ class LiveSettingsTest {
   }
 
   @Test
-  void shouldShowAStagedChangeOnlyToItsAudience() throws Exception {
+  void shouldApplyAStagedChangeOnlyToTheTargetedInstances() throws Exception {
     var rollout = Rollout.on(bucket);
     var canaries = Audience.percent(100).labels(Map.of("ring", "canary"));
     try (var canary =
@@ -94,7 +94,7 @@ class LiveSettingsTest {
   }
 
   @Test
-  void shouldStartWithAStagedChange() throws Exception {
+  void shouldApplyAnAlreadyStagedChangeAtStartup() throws Exception {
     Rollout.on(bucket).stage(writer.edit().put("mail.port", 587), Audience.percent(100));
     try (var context = start(Mailing.class)) {
       assertEquals(587, context.getBean(Mail.class).port());
@@ -116,7 +116,7 @@ class LiveSettingsTest {
   }
 
   @Test
-  void shouldAcceptWhatTheApplicationsConversionServiceAccepts() throws Exception {
+  void shouldConvertSettingsWithTheApplicationsConversionService() throws Exception {
     writer.edit().put("mail.port", "smtp").commit();
     try (var context = start(Converting.class)) {
       assertEquals(25, context.getBean(Mail.class).port());

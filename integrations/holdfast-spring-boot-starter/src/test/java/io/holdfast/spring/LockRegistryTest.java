@@ -41,7 +41,7 @@ class LockRegistryTest {
   }
 
   @Test
-  void shouldHaveTheInterfacesOfSpringsRegistries() {
+  void shouldImplementExpirableAndRenewableLockRegistry() {
     assertSame(registry, context.getBean(ExpirableLockRegistry.class));
     assertSame(registry, context.getBean(RenewableLockRegistry.class));
   }
@@ -65,7 +65,7 @@ class LockRegistryTest {
   }
 
   @Test
-  void shouldKeepTheNameOfTheLongestKeyThatEarlierReleasesAccepted() throws Exception {
+  void shouldUseAKeyOf440CharactersUnchangedAsTheLockName() throws Exception {
     String key = "k".repeat(440);
     registry.executeLocked(key, () -> assertTrue(locks.holder(key).isPresent()));
     registry.executeLocked(
@@ -91,7 +91,7 @@ class LockRegistryTest {
   }
 
   @Test
-  void shouldRestartTheTimeLimitOfALock() throws Exception {
+  void shouldExpireALockAtTheTimeLimitSetByItsRenewal() throws Exception {
     var renewable = context.getBean(RenewableLockRegistry.class);
     var renew = renewable.getClass().getMethod("renewLock", Object.class, Duration.class);
     var lock = locks.mutex("t").atMost(Duration.ofHours(1)).asLock();

@@ -70,7 +70,7 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldKeepApplicationsApartButNotTheirInstances() throws Exception {
+  void shouldShareLocksOnlyBetweenInstancesOfTheSameApplication() throws Exception {
     var orders = start("orders", OWN);
     var billing = start("billing", OWN);
     var secondBilling = start("billing", OWN);
@@ -93,7 +93,7 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldWarnOnceWhenAnotherApplicationHoldsARegistryKey() throws Exception {
+  void shouldWarnOnceWhenTwoApplicationsUseTheSameLockRegistryKeys() throws Exception {
     var orders = start("orders");
     var secondOrders = start("orders");
     var billing = start("billing");
@@ -113,7 +113,7 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldWarnWhenAnotherApplicationRunsATask() throws Exception {
+  void shouldWarnWhenAnotherApplicationRunsATaskOfTheSameName() throws Exception {
     var running = cleanup(start("orders"), Duration.ZERO).orElseThrow();
     var billing = start("billing");
     try (var log = new LogText()) {
@@ -125,7 +125,7 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldWarnAboutAFinishedTaskUnlessSharingIsIntended() {
+  void shouldWarnWhenAnotherApplicationsFinishedTaskStillHoldsTheLock() {
     cleanup(start("orders"), Duration.ofMinutes(5)).orElseThrow().unlock();
     var sharing = start("reports", "holdfast.integrations.namespace=");
     var billing = start("billing");
@@ -140,7 +140,7 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldRejectANamespaceThatIsNotResolved() {
+  void shouldRejectANamespaceWithAnUnresolvedPlaceholder() {
     var failure =
         assertThrows(
             RuntimeException.class,

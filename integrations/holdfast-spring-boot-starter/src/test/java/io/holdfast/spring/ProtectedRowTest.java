@@ -175,7 +175,7 @@ class ProtectedRowTest {
   }
 
   @Test
-  void shouldRetryWithinOneHold() {
+  void shouldHoldTheSameLockAcrossAllRetriesOfAMethod() {
     try (var retrying = Applications.start(RetriesFirst.class, Applications.MEMORY)) {
       var attempts = new ArrayList<FencingToken>();
       retrying.getBean(Retried.class).run(attempts);
@@ -185,7 +185,7 @@ class ProtectedRowTest {
   }
 
   @Test
-  void shouldSkipDuringTheMinimumHoldTime() {
+  void shouldSkipASecondCallDuringTheMinimumHoldTime() {
     var runs = new AtomicInteger();
     bank.tick(runs);
     bank.tick(runs);
@@ -202,7 +202,7 @@ class ProtectedRowTest {
   }
 
   @Test
-  void shouldWaitWithoutBlockingTheCaller() throws Exception {
+  void shouldReturnAPendingFutureWhileTheLockIsBusy() throws Exception {
     Hold other = locks.mutex("future").acquire(Duration.ofMinutes(1));
     CompletableFuture<String> result = bank.future();
     assertFalse(result.isDone());

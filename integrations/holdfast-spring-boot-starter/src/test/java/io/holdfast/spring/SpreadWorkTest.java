@@ -68,7 +68,7 @@ class SpreadWorkTest {
   }
 
   @Test
-  void shouldSpreadJobsThatAreAddedAtRunTime() throws Exception {
+  void shouldSpreadJobsAddedAtRuntimeAcrossInstances() throws Exception {
     Set<String> runners = ConcurrentHashMap.newKeySet();
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var first = spreading(node, "first");

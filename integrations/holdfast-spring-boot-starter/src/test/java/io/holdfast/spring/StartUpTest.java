@@ -133,7 +133,7 @@ class StartUpTest {
   }
 
   @Test
-  void shouldShareOneStoreOrSwitchOff() throws Exception {
+  void shouldShareTheEmbeddedStoreBetweenContextsAndCreateNoneIfDisabled() throws Exception {
     String[] recipe = {"holdfast.embedded.shared=true", "spring.config.import=holdfast:shop"};
     try (var first = Applications.start(Applications.Empty.class, recipe)) {
       first.getBean(KeyValueStore.class).bucket("shop").put("size", "3");
@@ -197,14 +197,14 @@ class StartUpTest {
   }
 
   @Test
-  void shouldRefuseAFenceThatCannotWork() {
+  void shouldFailAtStartupWhenFencingIsUnsupported() {
     fails("does not work in JTA", Jta.class, Applications.MEMORY);
     fails("CurrentTransaction.fence", FencedStage.class, Applications.MEMORY);
     fails("R2DBC ConnectionFactory", FencedMono.class, Applications.MEMORY);
   }
 
   @Test
-  void shouldNotReadAnImportDuringAotProcessing() {
+  void shouldSkipTheConfigImportDuringAotProcessing() {
     var environment = new StandardEnvironment();
     environment
         .getPropertySources()

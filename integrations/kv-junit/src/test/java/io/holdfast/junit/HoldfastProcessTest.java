@@ -58,7 +58,7 @@ class HoldfastProcessTest {
 
   /** Its monotonic clock does not tell that it has lost the lock. */
   @Test
-  void shouldLoseItsLocksWhenItWasSuspended(
+  void shouldLoseItsLocksWhenSuspendedWithItsClockStopped(
       HoldfastProcess frozen, HoldfastProcess other, HoldfastTime time) throws Exception {
     var first = frozen.locks().mutex("a").acquire(LONG);
     frozen.suspend();
@@ -73,7 +73,7 @@ class HoldfastProcessTest {
   }
 
   @Test
-  void shouldShareTheStoreOverConnectionsOfTheirOwn(
+  void shouldConnectEachProcessSeparatelyToTheSameStore(
       KeyValueStore store, HoldfastProcess a, HoldfastProcess b) throws Exception {
     store.createBucket(BucketConfig.of("settings")).put("colour", "green");
     assertNotSame(a.store(), b.store());

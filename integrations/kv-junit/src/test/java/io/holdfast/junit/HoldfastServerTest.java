@@ -29,7 +29,7 @@ class HoldfastServerTest {
   }
 
   @Test
-  void shouldKeepTheDataOfItsClientsWhileItIsStopped(HoldfastServer server, KeyValueStore store)
+  void shouldPreserveStoredDataAcrossAStopAndRestart(HoldfastServer server, KeyValueStore store)
       throws Exception {
     Connection nats = connect(server);
     try {

@@ -62,7 +62,7 @@ class HoldfastTestTest {
   }
 
   @Test
-  void shouldGiveEachTestAStoreOfItsOwn() {
+  void shouldInjectAFreshStoreIntoEachTest() {
     Ran.of(Fresh.class).shouldHavePassed(21);
   }
 

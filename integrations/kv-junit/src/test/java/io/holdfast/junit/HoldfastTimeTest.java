@@ -46,8 +46,8 @@ class HoldfastTimeTest {
   }
 
   @Test
-  void shouldGiveTheLockOfAPausedProcessToAnother(
-      KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
+  void shouldHandOverALockWhenItsHolderIsPaused(KeyValueStore store, Locks locks, HoldfastTime time)
+      throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     long paused = time.clock().nanos();
     var noticed = new CompletableFuture<Duration>();

@@ -181,7 +181,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldPassOnTheLocksOfAClientThatIsClosed() throws Exception {
+  void shouldHandOverALockWhenItsHoldersClientCloses() throws Exception {
     var held = alice.mutex(name).acquire(LONG);
     var waiting = queue(bob, 1);
 
@@ -282,7 +282,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldTakeSeveralLocksOrNone() throws Exception {
+  void shouldAcquireAllLocksOfAMultiLockOrNone() throws Exception {
     needsOwnedKeys();
     var both = alice.multiLock(name, name + "2");
     var inTheWay = bob.mutex(name + "2").acquire(LONG);
@@ -329,7 +329,7 @@ abstract class LocksContract {
   }
 
   @Test
-  void shouldOpenALatchOnceEachPartIsCounted() throws Exception {
+  void shouldOpenALatchAfterEnoughDistinctNamedCountDowns() throws Exception {
     needsOwnedKeys();
     var waiting = carol.latch(name, 2).awaitAsync(LONG);
     alice.latch(name, 2).countDown("one");
@@ -359,7 +359,7 @@ abstract class LocksContract {
   @Test
   @Tag("extended")
   @Timeout(value = 6, unit = TimeUnit.MINUTES) // Hand-offs on plain NATS are slow.
-  void shouldServeAThousandWaitersAndKeepAnUnrelatedLock() throws Exception {
+  void shouldServeAThousandWaitersWithoutLosingAnUnrelatedLock() throws Exception {
     var unrelated = bob.mutex(name + "-unrelated").acquire(LONG);
     var first = alice.mutex(name).acquire(LONG);
     var turns =

@@ -67,7 +67,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldExpireAfterLockAtMostForAndIgnoreALateUnlock() {
+  void shouldExpireAtTheMaximumLockDurationAndIgnoreALateUnlock() {
     var late = begun(alice, MINUTE, NONE);
     fleet.time.advance(MINUTE.minus(SOON));
     assertFalse(bob.mayBegin());
@@ -83,7 +83,7 @@ class HoldfastLockProviderTest {
 
   /** The hold is in doubt at that moment, and the next renewal confirms it. */
   @Test
-  void shouldExpireAfterLockAtMostForDespiteAWallClockJump() {
+  void shouldEnforceTheMaximumLockDurationDespiteAWallClockJump() {
     begun(alice, MINUTE, NONE);
     fleet.time.advance(MINUTE.minusMillis(1));
 
@@ -108,7 +108,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldBeFreeSoonAfterAProcessDied() {
+  void shouldFreeTheLockOfADeadProcessWhenItsLeaseExpires() {
     begun(alice, HOUR, NONE);
     alice.life.kill();
 
@@ -127,7 +127,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldStayLockedForLockAtLeastForAfterAnEarlyUnlock() {
+  void shouldHonorTheMinimumLockDurationAfterAnEarlyUnlock() {
     begun(alice, HOUR, MINUTE).unlock();
 
     fleet.time.advance(MINUTE.minusMillis(1));
@@ -140,7 +140,7 @@ class HoldfastLockProviderTest {
 
   /** Nobody has unlocked it, and the lease ends long before. */
   @Test
-  void shouldStayLockedForLockAtLeastForAfterTheProcessDies() {
+  void shouldHonorTheMinimumLockDurationAfterTheProcessDies() {
     begun(alice, HOUR, MINUTE);
     alice.life.kill();
 
@@ -152,7 +152,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldStayLockedForLockAtLeastForAfterTheProviderCloses() {
+  void shouldHonorTheMinimumLockDurationAfterTheProviderCloses() {
     begun(alice, HOUR, MINUTE);
     alice.provider.close();
 

@@ -50,7 +50,7 @@ class UnreachableStoreTest {
   }
 
   @Test
-  void shouldFailWhenTheStoreIsUnreachableForALeaseTtl() throws Exception {
+  void shouldThrowALockExceptionWhenTheStoreStaysUnreachable() throws Exception {
     var instance = fleet.instance(opening(0));
 
     var caller = new AtomicReference<Thread>();

@@ -170,7 +170,7 @@ class AgentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT1S", "PT1H"})
-  void shouldNotLowerTheDeadlineWhenTheWallClockSteps(Duration step) throws Exception {
+  void shouldNotShortenALocksDeadlineWhenTheWallClockJumps(Duration step) throws Exception {
     Call holder = call("POST /v1/locks/a");
     int deadline = (int) holder.granted().get("deadline_ms");
 
@@ -185,7 +185,7 @@ class AgentTest {
   }
 
   @Test
-  void shouldRenewAfterASuspendOnlyIfTheStoreConfirmsIt() throws Exception {
+  void shouldRequireStoreConfirmationToRenewALockAfterASystemSuspend() throws Exception {
     call("POST /v1/acquire/locks/a?id=x&ttl=1m").granted();
     agentTime.ahead = Duration.ofHours(1);
     assertTrue((int) call("POST /v1/renew/x").granted().get("safe_ms") > 0);
@@ -197,7 +197,7 @@ class AgentTest {
   }
 
   @Test
-  void shouldNotGrantToCallersThatLeftAtOnce() throws Exception {
+  void shouldNotGrantALockToACallerThatDisconnectsImmediately() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     Call left = call("POST /v1/acquire/locks/a?ttl=1h");
     left.socket.shutdownOutput();
@@ -261,7 +261,7 @@ class AgentTest {
   }
 
   @Test
-  void shouldKeepALockUntilItsDeadlineWhenShuttingDown() throws Exception {
+  void shouldHoldAGrantedLockUntilItsDeadlineDuringShutdown() throws Exception {
     Call holder = call("POST /v1/locks/a");
     int deadlineMillis = (int) holder.granted().get("deadline_ms");
     Call waiter = call("POST /v1/locks/a");
@@ -312,7 +312,7 @@ class AgentTest {
   }
 
   @Test
-  void shouldAnswerACallerThatClosesItsOutput() throws Exception {
+  void shouldSendAnErrorResponseToACallerThatHalfClosesItsSocket() throws Exception {
     locks.mutex("a").acquire(LONG);
     for (String request : List.of("POST /v1/locks/a", "POST /v1/acquire/locks/a")) {
       Call waiter = call(request);

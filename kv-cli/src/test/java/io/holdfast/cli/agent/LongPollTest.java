@@ -63,7 +63,7 @@ class LongPollTest {
   }
 
   @Test
-  void shouldKeepMembersThatTheStoreHasLostWhileTheyRejoin() throws Exception {
+  void shouldStillListGroupMembersRightAfterTheirBucketIsDeleted() throws Exception {
     var joined = after("groups/g", () -> agent.call("POST /v1/acquire/groups/g?id=x&ttl=1m").ok());
     assertEquals(
         joined,
@@ -87,7 +87,7 @@ class LongPollTest {
   }
 
   @Test
-  void shouldNameAMissingBucket() throws Exception {
+  void shouldReturn503WithTheBucketNameWhenTheBucketIsMissing() throws Exception {
     var reply = agent.call("GET /v1/watch/settings/missing");
 
     assertEquals(503, reply.status());

@@ -90,7 +90,7 @@ class OpenApiTest {
   }
 
   @Test
-  void shouldDescribeTheResponsesToItsExamples() throws Exception {
+  void shouldMatchTheAgentsActualResponsesToTheExampleRequests() throws Exception {
     agent.store.createBucket(BucketConfig.of("held")).put("size", "1");
     List<String> kinds = List.of("locks", "elections", "groups");
     for (String kind : kinds) {

@@ -58,7 +58,7 @@ class TimedHoldsTest {
   }
 
   @Test
-  void shouldPassOnALockThatIsNotRenewedOnlyAfterItsDeadline() throws Exception {
+  void shouldHandOverAnUnrenewedLockOnlyAfterItsDeadline() throws Exception {
     long start = System.nanoTime();
     int deadline = (int) post("acquire/locks/a?id=x&ttl=2s").ok().get("deadline_ms");
 
@@ -82,7 +82,7 @@ class TimedHoldsTest {
   }
 
   @Test
-  void shouldGiveARetryTheSameHold() throws Exception {
+  void shouldReturnTheSameFencingTokenForARetriedAcquire() throws Exception {
     String request = "acquire/semaphores/s?permits=3&id=x&ttl=1m";
     assertEquals(post(request).ok().get("token"), post(request).ok().get("token"));
     assertEquals(1, locks.semaphore("s", 3).status().holders().size());
@@ -94,7 +94,7 @@ class TimedHoldsTest {
   }
 
   @Test
-  void shouldKeepThePlaceOfARetriedWaiter() throws Exception {
+  void shouldPreserveTheQueuePositionWhenAnAcquireIsRetried() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     assertEquals(409, post("acquire/locks/a?id=x&wait=0").status());
     var first = agent.start("POST /v1/acquire/locks/a?id=x");
@@ -111,7 +111,7 @@ class TimedHoldsTest {
   }
 
   @Test
-  void shouldApplyTheWaitOfARetry() throws Exception {
+  void shouldUseTheNewWaitTimeoutWhenAnAcquireIsRetried() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     var first = agent.start("POST /v1/acquire/locks/a?id=x");
     awaitWaiters(1);
@@ -135,7 +135,7 @@ class TimedHoldsTest {
   }
 
   @Test
-  void shouldWithdrawAnAcquireThatIsReleasedFirst() throws Exception {
+  void shouldCancelAnAcquireWhenItsReleaseArrivesBeforeTheGrant() throws Exception {
     locks.mutex("a").acquire(LONG);
     var waiting = agent.start("POST /v1/acquire/locks/a?id=x");
     awaitWaiters(1);

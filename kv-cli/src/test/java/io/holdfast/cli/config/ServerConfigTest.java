@@ -253,7 +253,7 @@ class ServerConfigTest {
   }
 
   @Test
-  void shouldReadAStatefulSetConfigurationWithOneWarning() throws IOException {
+  void shouldReadANatsStatefulSetConfigAndWarnOnceAboutIgnoredKeys() throws IOException {
     ServerConfig config =
         read(
 """
@@ -299,7 +299,7 @@ authorization { users = [{user: a, password: b, permissions: $READER}] }
   }
 
   @Test
-  void shouldReportEveryProblemInOneRun() {
+  void shouldReportAllConfigErrorsAtOnce() {
     String text =
 """
 port: x

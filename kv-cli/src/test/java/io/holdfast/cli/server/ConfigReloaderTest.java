@@ -43,7 +43,7 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void shouldReloadACertificateOnceItsFileHasSettled() {
+  void shouldReloadACertificateOnlyAfterItsFileStopsChanging() {
     cluster.run(0, "cluster renew --dir DIR");
 
     reloader.poll();

@@ -51,7 +51,7 @@ class HttpsTest {
   }
 
   @Test
-  void shouldRequireACertificateAndRequireUsersBeyondLoopback() throws Exception {
+  void shouldRequireACertificateForHttpsAndUsersForNonLoopbackAddresses() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String tls = " --tls-cert DIR/n1/node.pem --tls-key DIR/n1/node.key";
 

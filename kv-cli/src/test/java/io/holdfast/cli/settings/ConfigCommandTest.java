@@ -121,7 +121,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldRemoveAnInstanceImmediatelyWhenItClosesWithItsStore() throws Exception {
+  void shouldUnlistAnInstanceImmediatelyWhenItsViewAndStoreClose() throws Exception {
     try (var store = RemoteStore.connect(RemoteOptions.to(config.url()).build());
         var view = ConfigView.on(store, "app", options -> options.instance("web-1"))) {
       view.ready(Duration.ofSeconds(20));
@@ -231,7 +231,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldGiveTheSameVerdictInADryRun() throws Exception {
+  void shouldRejectAnOversizedImportInADryRunToo() throws Exception {
     config.store().createBucket(BucketConfig.builder("small").maxValueBytes(4).build());
     for (String mode : List.of("--dry-run", "--dry-run=false")) {
       config.refused(
@@ -265,7 +265,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldNoteThatPropertiesKeepTheirQuotes() throws Exception {
+  void shouldWarnThatQuotesInAPropertiesFileArePartOfTheValue() throws Exception {
     config.refused(
         ExitCode.DONE,
         "quotes are part of the value, in 'a'",

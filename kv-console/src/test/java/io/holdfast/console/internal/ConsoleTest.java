@@ -102,7 +102,7 @@ class ConsoleTest {
   }
 
   @Test
-  void shouldListOnlyReadableBucketsUntilTheUserIsRemoved() throws Exception {
+  void shouldListOnlyReadableBucketsAndRejectARemovedUser() throws Exception {
     assertEquals("{\"names\":[\"settings\"]}", get("reader:pw", "/ui/api/buckets").body());
     node.reload(AccessRules.ofUsers(List.of(ADMIN)), null);
     assertEquals(401, get("reader:pw", "/ui/api/buckets").statusCode());
@@ -140,7 +140,7 @@ class ConsoleTest {
   }
 
   @Test
-  void shouldBoundLargeAndBinaryValues() throws Exception {
+  void shouldTruncateLargeValuesAndRenderBinaryValuesAsHex() throws Exception {
     settings.put("binary", Bytes.wrap(new byte[] {(byte) 0xff}));
     settings.put("large", "€".repeat(340_000));
     assertEquals(
@@ -232,7 +232,7 @@ class ConsoleTest {
   }
 
   @Test
-  void shouldShowEveryChangeToAPolledPage() throws Exception {
+  void shouldReturnTheCurrentKeysOnEveryPoll() throws Exception {
     settings.put("c", "1");
     settings.put("a", "1");
     assertEquals(List.of("a", "c"), keys());
@@ -247,7 +247,7 @@ class ConsoleTest {
   }
 
   @Test
-  void shouldShowFoldersRecentChangesAndDeletedKeys() throws Exception {
+  void shouldListKeysByFolderOrRecencyAndFindDeletedKeys() throws Exception {
     for (String key : List.of("db.url", "db.pool.size", "mail.host", "db.url")) {
       settings.put(key, "x");
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupsViewTest {
   @Test
-  void shouldListGroupsByTheirNamesAndTheirMembers() throws Exception {
+  void shouldListAndSearchGroupsAndTheirMembers() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).http(0).start();
         var first = Leases.on(node.store(), options -> options.owner("web-1"));
         var second = Leases.on(node.store(), options -> options.owner("web-2"))) {

@@ -32,7 +32,7 @@ class CommandRulesTest {
   }
 
   @Test
-  void shouldRefuseToHandAKeyOverToItself() {
+  void shouldRejectALockHandOverWhoseKeyIsUnderItsQueuePrefix() {
     var own = new Operation.HandOver("lock.a", "lock", Headers.NONE, Ttl.NONE, Ttl.NONE);
 
     var refused = assertThrows(InvalidArgumentException.class, () -> CommandRules.check(own));

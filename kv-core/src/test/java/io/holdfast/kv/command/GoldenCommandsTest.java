@@ -35,7 +35,7 @@ class GoldenCommandsTest {
 
   @Test
   @Tag("G19")
-  void shouldReadAndWriteTheBytesOfTheFirstVersion() throws IOException {
+  void shouldEncodeAndDecodeCommandsInFormatVersion1() throws IOException {
     Map<String, String> golden = golden();
 
     commands()
@@ -177,7 +177,7 @@ class GoldenCommandsTest {
   }
 
   @Test
-  void shouldReadAndWriteTheBytesOfABatchWithAnOrigin() {
+  void shouldEncodeAndDecodeABatchThatIdentifiesItsSubmitter() {
     var batch =
         new CommandBatch(
             new WallTime(1),

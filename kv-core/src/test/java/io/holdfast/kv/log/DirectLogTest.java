@@ -67,7 +67,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldApplyOneAtATimeAndInEachThreadsOrder() throws InterruptedException {
+  void shouldApplyConcurrentCommandsSeriallyInPerThreadOrder() throws InterruptedException {
     int threads = 4;
     int each = 20_000;
     try (var real = ThreadScheduler.create("direct-log-test");
@@ -90,7 +90,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldExpireWithinATickOfTheDeadline() {
+  void shouldIssueAnExpiryCommandWithinOneTickOfADeadline() {
     state.deadline = new LeaseTime(Duration.ofMillis(1020).toNanos());
 
     time.advance(Duration.ofSeconds(1));

@@ -25,7 +25,7 @@ class CopyTest {
           BucketConfig.builder(StateFixture.BUCKET).history(9).sources(List.of(SOURCE)));
 
   @Test
-  void shouldApplyEachCopyOnce() {
+  void shouldRejectADuplicateCopyFromASourceBucket() {
     assertInstanceOf(Outcome.Written.class, copy(1, 0, 3));
     assertEquals(3, refusedAt(copy(1, 0, 3)));
     assertInstanceOf(Outcome.Written.class, copy(1, 3, 4));
@@ -36,7 +36,7 @@ class CopyTest {
   }
 
   @Test
-  void shouldStartOverWhenTheSourceBucketIsRecreated() {
+  void shouldRestartCopyingWhenTheSourceBucketIsRecreated() {
     copy(1, 0, 300);
 
     assertInstanceOf(Outcome.Written.class, copy(2, 0, 1));

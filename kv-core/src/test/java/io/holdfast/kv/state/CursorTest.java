@@ -58,7 +58,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldDeliverEverythingRetainedFromHistory() {
+  void shouldDeliverAllRetainedRevisionsWhenWatchingHistory() {
     bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
     bench.put("a", "1");
     bench.put("a", "2");
@@ -96,7 +96,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportASilentRemovalAsCompactionWhenWatchingUpdates() {
+  void shouldReportCompactionToAnUpdatesWatchWhenAnUnreadEntryExpires() {
     Cursor cursor = open(WatchOptions.all().from(Start.UPDATES));
     read(cursor);
     writeWithoutTrace();
@@ -105,7 +105,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportASilentRemovalAsCompactionAfterTheListing() {
+  void shouldReportCompactionToADefaultWatchWhenAnUnreadEntryExpires() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -115,7 +115,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportASilentRemovalAsCompactionWhenWatchingHistory() {
+  void shouldReportCompactionToAHistoryWatchWhenAnUnreadEntryExpires() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all().from(Start.HISTORY));
     read(cursor);
@@ -231,7 +231,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldWaitForUpdatesWhenTheByteLimitIsReachedAtTheLastEntry() {
+  void shouldWakeAReaderThatReadEveryEntryEvenIfItHitTheByteLimit() {
     bench.put("a", "x".repeat(100));
     Cursor cursor = open(WatchOptions.all());
     cursor.read(ANY, 1);
@@ -325,7 +325,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldResumeAfterTheRevisionOfAnExpiredMarker() {
+  void shouldResumeOnlyFromRevisionsLaterThanAnExpiredPurgeMarker() {
     bench.put("a", "1");
     bench.written(new Operation.Purge("a", Headers.NONE, Ttl.of(Duration.ofSeconds(1))));
     bench.put("b", "1");

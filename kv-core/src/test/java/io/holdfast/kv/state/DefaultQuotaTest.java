@@ -50,7 +50,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldUseTheFirstReleasesAccountingUntilADefaultQuotaIsSet() {
+  void shouldUseLegacySizeAccountingUntilADefaultQuotaIsSet() {
     state.apply(new Command.SetQuota(QUOTA));
 
     assertEquals(4, fill(StateFixture.BUCKET, "large", LARGE));
@@ -60,7 +60,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldCountLargeValuesTwiceButAllowReplacingThem() {
+  void shouldCountLargeValuesAtDoubleSizeButAllowReplacingThem() {
     state.apply(new Command.DefaultQuota(QUOTA, false));
 
     assertEquals(2, fill(StateFixture.BUCKET, "large", LARGE));
@@ -81,7 +81,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldGrantLocksFromABoundedReserveEvenFarAboveTheQuota() {
+  void shouldGrantLocksFromLimitedReservedSpaceWhenTheQuotaIsExceeded() {
     for (int i = 0; i < 8; i++) {
       state.written(Operation.Put.of("old" + i, LARGE));
     }
@@ -106,7 +106,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldNotCountMarkersOfABusyLockAgainstTheLockReserve() throws IOException {
+  void shouldNotCountDeleteMarkersAgainstTheSpaceReservedForLocks() throws IOException {
     state.apply(new Command.DefaultQuota(QUOTA, false));
     state.apply(new Command.UpgradeReserve());
     Command acquire = fillBesideBusyLock();
@@ -123,7 +123,7 @@ class DefaultQuotaTest {
   /** A log must replay as it was first applied, and older nodes must reach the same state. */
   @Test
   @Tag("G19")
-  void shouldCountMarkersAgainstTheLockReserveInSnapshotFormat5() throws IOException {
+  void shouldCountDeleteMarkersAgainstReservedLockSpaceInSnapshotFormat5() throws IOException {
     state.apply(new Command.DefaultQuota(QUOTA, false));
     Command acquire = fillBesideBusyLock();
 

@@ -69,7 +69,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldLeaveAnExpiryMarkerThatLaterExpiresSilently() {
+  void shouldWriteAnExpiryMarkerAndLaterRemoveItWithoutANewRevision() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     put(bench, "a", SECOND);
     bench.tick(SECOND);
@@ -83,7 +83,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldLeaveAnExpiryMarkerAfterADeleteButNotAfterAPurge() {
+  void shouldWriteAnExpiryMarkerWhenADeleteMarkerExpiresButNotAPurgeMarker() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     bench.written(new Operation.Delete("deleted", Headers.NONE, Ttl.of(SECOND)));
     bench.written(new Operation.Purge("purged", Headers.NONE, Ttl.of(SECOND)));
@@ -150,7 +150,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldStopAtTheExpiryLimitButRemoveAllKeysOfAnExpiredLease() {
+  void shouldRemoveAllKeysOfAnExpiredLeaseDespiteThePerTickExpiryLimit() {
     var bench = StateFixture.plain();
     LeaseRef lease = bench.lease("l.1", SECOND);
     bench.putOwned("o.1", lease);

@@ -36,7 +36,7 @@ class GoldenSnapshotTest {
 
   @Test
   @Tag("G19")
-  void shouldReadTheFirstVersionAsAStateWithoutAQuota() throws IOException {
+  void shouldReadAVersion1SnapshotAsHavingNoQuota() throws IOException {
     var machine = new StateMachine();
 
     machine.restore(new ByteArrayInputStream(golden("v1")));
@@ -46,7 +46,7 @@ class GoldenSnapshotTest {
   }
 
   @Test
-  void shouldReadAndWriteTheBytesOfTheSecondVersion() throws IOException {
+  void shouldReadAndWriteSnapshotFormatVersion2() throws IOException {
     StateFixture bench = state();
     bench.apply(new Command.SetQuota(1L << 30));
     var written = new ByteArrayOutputStream();
@@ -62,7 +62,7 @@ class GoldenSnapshotTest {
   }
 
   @Test
-  void shouldReadAndWriteTheBytesOfTheThirdVersion() throws IOException {
+  void shouldReadAndWriteSnapshotFormatVersion3() throws IOException {
     StateFixture bench = state();
     bench.apply(copying());
     bench.apply(
@@ -81,7 +81,7 @@ class GoldenSnapshotTest {
 
   @Test
   @Tag("G19")
-  void shouldReadAndWriteTheBytesOfTheFourthVersion() throws IOException {
+  void shouldReadAndWriteSnapshotFormatVersion4() throws IOException {
     StateFixture bench = state();
     bench.apply(new Command.SetMembers(0, "first"));
     bench.apply(new Command.SetMembers(1, "größer"));

@@ -82,7 +82,7 @@ class ImportAndConsumerTest {
   }
 
   @Test
-  void shouldBoundTheConsumersOfABucket() {
+  void shouldLimitTheNumberOfConsumersPerBucket() {
     for (int i = 0; i < StoredConsumers.MAX_PER_BUCKET; i++) {
       set("c" + i, Action.CREATE, CONSUMER);
     }

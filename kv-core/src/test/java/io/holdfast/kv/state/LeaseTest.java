@@ -59,7 +59,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldGiveMarkersOfOwnedKeysTheLimitMarkerTtl() {
+  void shouldApplyTheBucketsMarkerTtlToKeysRemovedWithTheirLease() {
     bench =
         StateFixture.with(
             BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(5)));
@@ -91,7 +91,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldIgnoreTheTickOfADeposedLeader() {
+  void shouldNotExpireLeasesOnATickFromAFormerRaftLeader() {
     bench.lease("l.x", TTL);
     Outcome outcome = bench.at(TTL).apply(new Command.AdvanceTime(StateFixture.TERM - 1));
     assertEquals(new Outcome.Advanced(0), outcome);
@@ -153,7 +153,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldEndLeasesOwnedByAnEndedLease() {
+  void shouldRevokeNestedLeasesWhenTheirParentLeaseIsDeleted() {
     LeaseRef outer = bench.lease("l.outer", TTL);
     LeaseRef inner = new LeaseRef("l.inner", bench.putOwned("l.inner", outer));
     bench.putOwned("a", inner);

@@ -87,7 +87,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldRollUpAKey() {
+  void shouldDiscardAKeysHistoryOnAKeyRollupWrite() {
     var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");
     bench.put("b", "1");
@@ -97,7 +97,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldRollUpABucket() {
+  void shouldDiscardAllEarlierEntriesOnABucketRollupWrite() {
     var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");
     bench.put("b", "1");
@@ -123,7 +123,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldPurgeBelowARevisionAndKeepTheNewest() {
+  void shouldPurgeEntriesBelowARevisionOrAllButTheNewest() {
     var bench = StateFixture.plain();
     for (String key : List.of("a.1", "a.2", "b", "a.3", "a.4")) {
       bench.put(key, "1");
@@ -162,7 +162,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldCreateABucketOnce() {
+  void shouldAcceptARepeatedBucketCreationOnlyWithTheSameConfig() {
     var bench = StateFixture.plain();
     long incarnation = bench.view().id().incarnation();
     assertEquals(

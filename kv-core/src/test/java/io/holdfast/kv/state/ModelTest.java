@@ -45,7 +45,7 @@ class ModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldAgreeWithTheModel(long seed) throws IOException {
+  void shouldMatchTheReferenceModelForRandomCommands(long seed) throws IOException {
     var run = new Run(seed);
     for (int i = 0; i < COMMANDS; i++) {
       run.step();
@@ -53,7 +53,7 @@ class ModelTest {
   }
 
   @Test
-  void shouldReachEveryKindOfOutcome() throws IOException {
+  void shouldCoverEveryOutcomeKindWithRandomCommands() throws IOException {
     var kinds = new java.util.TreeSet<String>();
     for (long seed = 1; seed <= 20; seed++) {
       var run = new Run(seed);

@@ -33,7 +33,7 @@ class QuotaTest {
   private final StateFixture bench = StateFixture.plain();
 
   @Test
-  void shouldRejectGrowthAndReportTheRequestedSize() {
+  void shouldRejectAWriteOverTheQuotaAndReportTheRequestedSize() {
     long empty = bench.machine.usedBytes();
     long entry = StateUsage.ENTRY_BYTES + 2;
     quota(empty + 2 * entry);
@@ -92,7 +92,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldAcceptALongerRenewalCounterAtTheQuota() {
+  void shouldAcceptLeaseRenewalsAtTheQuotaEvenIfTheirCounterGainsDigits() {
     bench.written(renewal(9));
     fill();
 
@@ -216,7 +216,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldCountSpaceFreedByABucketRollUpOnce() {
+  void shouldNotDoubleCountSpaceFreedByABucketRollup() {
     bench.put("a", "1".repeat(100));
     bench.put("b", "1".repeat(100));
     fill();

@@ -50,7 +50,7 @@ class RepublishTest {
   }
 
   @Test
-  void shouldRepublishUnderTheRuleInEffectAtTheWrite() {
+  void shouldUseTheRepublishRuleInEffectAtTheTimeOfEachWrite() {
     StateFixture bench = bench(config(null));
     bench.put("a", "1");
 

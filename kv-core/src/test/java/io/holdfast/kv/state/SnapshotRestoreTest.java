@@ -72,7 +72,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldEndLockLeasesButKeepOtherLeases() throws IOException {
+  void shouldRevokeLockLeasesButPreserveOtherLeases() throws IOException {
     LeaseRef idle = session("idle");
     state.putOwned("nested", new LeaseRef("lock", state.putOwned("lock", session("busy"))));
     state.putOwned("child", state.lease("parent", TTL));
@@ -130,7 +130,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldDelayOnlyTheBucketOfAGrantedLease() throws IOException {
+  void shouldApplyAnApplicationLeasesLockDelayOnlyToItsBucket() throws IOException {
     session("session");
     lease("granted", DAY, Purpose.LEASE);
     restore();
@@ -147,7 +147,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldKeepTheDelayOfABucketThatIsDeletedAndCreatedAgain() throws IOException {
+  void shouldPreserveTheLockDelayWhenABucketIsRecreated() throws IOException {
     lease("granted", DAY, Purpose.LEASE);
     restore();
 
@@ -158,7 +158,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldAdmitOnlyGroupMembersDuringTheDelayOfABucket() throws IOException {
+  void shouldAllowGroupJoinsButNotLocksDuringTheLockDelay() throws IOException {
     lease("granted", DAY, Purpose.LEASE);
     restore();
     var labelled = Headers.of("Lock-Owner", "web-1");
@@ -171,7 +171,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldNotDelayAnyBucketForAGroupMembersLease() throws IOException {
+  void shouldNotDelayLocksBecauseOfAGroupMembersLease() throws IOException {
     lease("member", DAY, Purpose.MEMBER);
     restore();
 
@@ -180,7 +180,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldClassifyALeaseWithoutAPurposeByItsKeys() throws IOException {
+  void shouldInferTheTypeOfAnUnlabelledLeaseFromItsKeys() throws IOException {
     state.putOwned("uploads.7", lease("granted", DAY, Purpose.LOCK));
     LeaseRef session = session("session");
     state.putOwned("result", session);
@@ -198,7 +198,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldDelayTheDefaultBucketForAnEmptyLeaseWithoutAPurpose() throws IOException {
+  void shouldApplyTheLockDelayToTheLeasesBucketForAnUnlabelledEmptyLease() throws IOException {
     state.apply(new Command.CreateBucket(BucketConfig.of("leases")));
     var lease = WriteOptions.DEFAULT.ttl(DAY).headers(Headers.of("Lease-Renewal", "0"));
     state.apply(Command.Write.of("leases", lease.put("lease.1", Bytes.EMPTY)));
@@ -210,7 +210,7 @@ class SnapshotRestoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldUseTheNewFormatOnlyWhileABucketIsDelayed(boolean upgraded) throws IOException {
+  void shouldUseSnapshotFormat7OnlyWhileABucketHasALockDelay(boolean upgraded) throws IOException {
     if (upgraded) {
       state.apply(new Command.UpgradeReserve());
     }
@@ -233,7 +233,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldKeepDeduplicationRecordsAndDropTheMemberList() throws IOException {
+  void shouldPreserveDeduplicationRecordsButDropTheClusterMemberList() throws IOException {
     var put = Operation.Put.of("k", Bytes.EMPTY);
     List<MessageId> ids =
         List.of(new MessageId.Foreign("id"), new MessageId.Request("client", 1, 0));

@@ -74,7 +74,7 @@ class WriteTest {
   }
 
   @Test
-  void shouldGiveARecreatedBucketAGreaterIncarnation() {
+  void shouldAssignARecreatedBucketAHigherIncarnationNumber() {
     long first = bench.view().id().incarnation();
     bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
     bench.apply(new Command.CreateBucket(BucketConfig.of(StateFixture.BUCKET)));

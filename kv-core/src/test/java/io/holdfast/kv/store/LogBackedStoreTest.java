@@ -83,7 +83,7 @@ class LogBackedStoreTest {
 
   /** The state may be half changed then, so that even a read that asks nobody must not use it. */
   @Test
-  void shouldFailEveryReadOnceACommandCouldNotBeApplied() throws Exception {
+  void shouldFailEveryReadAfterTheStateMachineFails() throws Exception {
     bucket.put("a", Bytes.utf8("1"));
     breakState();
 
@@ -106,7 +106,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldEndRunningWatchesOnceACommandCouldNotBeApplied() throws Exception {
+  void shouldCloseRunningWatchesAfterTheStateMachineFails() throws Exception {
     bucket.watch(WatchOptions.all(), listener);
     time.runReady();
     breakState();
@@ -129,7 +129,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldTimeOutEachRequestFromItsOwnStart() {
+  void shouldMeasureTheTimeoutSeparatelyForEachRequest() {
     log.hold();
     CompletableFuture<Long> first = put("a", "1");
     time.advance(Duration.ofSeconds(4));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RangeReadTest {
   @Test
-  void shouldAgreeWithAFullListingWhileQueuesGrowAndEmpty() throws Exception {
+  void shouldMatchAFullListingDuringRandomPutsAndDeletes() throws Exception {
     var random = new SplittableRandom(1);
     try (var store = InMemoryStore.open()) {
       Bucket bucket = store.createBucket(BucketConfig.builder("b").history(3).build());

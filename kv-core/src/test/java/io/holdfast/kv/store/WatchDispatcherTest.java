@@ -56,7 +56,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldStartAnUpdatesWatchAtTheRevisionOfTheCall() throws InterruptedException {
+  void shouldDeliverOnlyLaterWritesToAnUpdatesOnlyWatch() throws InterruptedException {
     bucket.put("a", "before");
     bucket.watch(WatchOptions.all().from(Start.UPDATES), listener);
     bucket.put("a", "after");

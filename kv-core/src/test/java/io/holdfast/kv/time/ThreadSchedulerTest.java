@@ -87,7 +87,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldKeepADueTaskWhenItsDispatchFailsWithAnyError() throws InterruptedException {
+  void shouldRetryADueTaskWhenTheExecutorThrowsAnError() throws InterruptedException {
     var ran = new CountDownLatch(1);
     Executor failing =
         task -> {

@@ -32,7 +32,7 @@ class KeyFilterTest {
     "a*, ab, false",
     "a.b, a.b.c, false"
   })
-  void shouldMatchByTokens(String filter, String key, boolean matches) {
+  void shouldMatchKeysByDotSeparatedSegments(String filter, String key, boolean matches) {
     assertEquals(matches, KeyFilter.of(filter).matches(key));
   }
 
@@ -46,7 +46,7 @@ class KeyFilterTest {
 
   @ParameterizedTest
   @CsvSource({"a.b, a.b", "a.*, a.", "a.b.>, a.b.", "a*.b, a*.b", "a.*.c, a."})
-  void shouldReturnTheCommonPrefixOfAllMatches(String filter, String prefix) {
+  void shouldReturnTheLiteralPrefixOfAFilter(String filter, String prefix) {
     assertEquals(prefix, KeyFilter.literalPrefix(filter));
   }
 }

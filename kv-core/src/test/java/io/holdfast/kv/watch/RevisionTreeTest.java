@@ -91,7 +91,7 @@ class RevisionTreeTest {
   }
 
   @Test
-  void shouldWalkInOrder() {
+  void shouldIterateInRevisionOrder() {
     var tree = new RevisionTree();
     for (long revision = 1; revision <= 1000; revision += 7) {
       tree.put(stored(revision));

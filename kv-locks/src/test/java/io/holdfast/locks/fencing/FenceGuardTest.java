@@ -42,7 +42,7 @@ class FenceGuardTest {
   }
 
   @Test
-  void shouldNotRunASectionWithAStaleToken() throws InterruptedException {
+  void shouldNotRunATaskWithAStaleToken() throws InterruptedException {
     var printed = new ArrayList<String>();
     assertTrue(guard.call(SECOND, () -> printed.add("second")));
 
@@ -52,7 +52,7 @@ class FenceGuardTest {
   }
 
   @Test
-  void shouldAdmitOtherHoldersAfterASectionThrows() {
+  void shouldAcceptANewerTokenAfterAGuardedTaskThrows() {
     assertThrows(
         IllegalStateException.class,
         () ->

@@ -55,7 +55,7 @@ class FenceHeadersTest {
   }
 
   @Test
-  void shouldCarryATokenWithAMessage() {
+  void shouldRoundTripATokenThroughMessageHeaders() {
     var message = new HashMap<String, String>();
     FenceHeaders.write(TOKEN, message::put);
 

@@ -46,7 +46,7 @@ class FencedBucketTest {
   }
 
   @Test
-  void shouldFenceAValueThatWasWrittenWithoutAToken() {
+  void shouldEnforceFencingOnAKeyFirstWrittenWithoutAToken() {
     get(bucket.putAsync("a", Bytes.utf8("1"), WriteOptions.DEFAULT));
     get(fenced.updateAsync("a", NEW, FencedBucketTest::plusOne));
 

@@ -155,7 +155,7 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldAskForARetryIfTheSnapshotHidesAConcurrentInsert() throws SQLException {
+  void shouldThrowASerializationFailureWhenAConcurrentInsertIsInvisible() throws SQLException {
     Assumptions.assumeTrue(
         database.url().startsWith("jdbc:postgresql:"),
         "needs -Dholdfast.jdbc with a PostgreSQL URL");

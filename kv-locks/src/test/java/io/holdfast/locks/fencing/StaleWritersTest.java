@@ -100,7 +100,7 @@ class StaleWritersTest {
 
   /** Nobody has written the row yet, so all but one find it inserted by another. */
   @Test
-  void shouldKeepTheNewestTokenAmongConcurrentInserts() throws Exception {
+  void shouldPreserveTheNewestHoldersRowAfterConcurrentInserts() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
       int row = round;
       var together = new CyclicBarrier(HOLDERS);

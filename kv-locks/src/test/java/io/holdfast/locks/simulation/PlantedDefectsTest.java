@@ -24,7 +24,7 @@ class PlantedDefectsTest {
   private static final int ENOUGH_SCHEDULES = 300;
 
   @Test
-  void shouldCatchGrantsThatDoNotDependOnALease() {
+  void shouldCatchLocksGrantedWithoutALease() {
     expectRed("G27", altering(PlantedDefectsTest::withoutOwners));
   }
 
@@ -34,7 +34,7 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchGrantsOverALiveHolder() {
+  void shouldCatchTheGrantOfAHeldLock() {
     expectRed(
         "G29",
         altering(transaction -> without(transaction, Condition.KeyAbsent.class::isInstance)));
@@ -51,7 +51,7 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchGrantsOverALiveHolderOnAPlainServer() {
+  void shouldCatchTheGrantOfAHeldLockOnPlainNats() {
     var overwriting =
         new Sabotage() {
           @Override
@@ -64,7 +64,7 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchTicketsThatAreLeftBehind() {
+  void shouldCatchLeakedQueueEntries() {
     expectRed("G30", altering(PlantedDefectsTest::withoutTicketRemoval));
   }
 

@@ -49,7 +49,7 @@ class SharedDefectsTest {
   }
 
   @Test
-  void shouldCatchHoldsThatDoNotDependOnALease() {
+  void shouldCatchPermitsGrantedWithoutALease() {
     expectRed("SESSION", Discipline.SEMAPHORE, altering(PlantedDefectsTest::withoutOwners));
   }
 

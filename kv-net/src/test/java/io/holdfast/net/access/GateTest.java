@@ -93,7 +93,7 @@ class GateTest {
   }
 
   @Test
-  void shouldAdmitByNkeyWithASignatureOfThisNonce() {
+  void shouldAcceptAnNkeyLoginOnlyIfTheCurrentNonceIsSigned() {
     NkeySeed seed = NkeySeed.of(SEED);
     String key = seed.publicKey().text();
     String right = sign(seed, "nonce-of-15-abc");
@@ -111,7 +111,7 @@ class GateTest {
   }
 
   @Test
-  void shouldAdmitByToken() {
+  void shouldAcceptOnlyTheConfiguredAuthenticationToken() {
     try (var byToken = new Gate(AccessRules.ofToken("t0ken", Permissions.ALL))) {
       assertInstanceOf(Verdict.Admitted.class, verdict(byToken, login("", "", "t0ken", "", "")));
       assertInstanceOf(Verdict.Refused.class, verdict(byToken, login("", "", "token", "", "")));
@@ -148,7 +148,7 @@ class GateTest {
   }
 
   @Test
-  void shouldDecideWhichSessionsSurviveAReload() {
+  void shouldInvalidateASessionWhenAReloadChangesItsUser() {
     var user = User.withPassword("clear", "opensesame", Permissions.ALL);
     Identity before = user.identity();
 
@@ -178,7 +178,7 @@ class GateTest {
 
   /** Whoever looks at the time learns neither who there is nor whose password is in clear. */
   @Test
-  void shouldSpendTheSameWorkOnEveryRejectedLogin() {
+  void shouldDoEqualHashingWorkForEveryRejectedLogin() {
     assertFalse(admits(password("hashed", "wrong")));
     long work = gate.hashWork();
     assertTrue(work > 0, "a hash was computed");
@@ -238,7 +238,7 @@ class GateTest {
 
   @Test
   @Tag("G35")
-  void shouldHashAPasswordOnceForAllClients() {
+  void shouldHashAPasswordOnceForConcurrentLogins() {
     var verdicts = new ArrayList<CompletableFuture<Verdict>>();
     for (int i = 0; i < 1000; i++) {
       var verdict = new CompletableFuture<Verdict>();

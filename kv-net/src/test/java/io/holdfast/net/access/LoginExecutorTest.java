@@ -44,7 +44,7 @@ class LoginExecutorTest {
   }
 
   @Test
-  void shouldServeAddressesInTurn() throws Exception {
+  void shouldScheduleLoginsFairlyAcrossClientAddresses() throws Exception {
     List<String> order = new CopyOnWriteArrayList<>();
     var gate = new CountDownLatch(1);
     try (var checks = new LoginExecutor(1, Duration.ZERO, Duration.ofDays(1))) {
@@ -80,7 +80,7 @@ class LoginExecutorTest {
 
   @Test
   @Tag("G35")
-  void shouldRefuseACheckThatWouldWaitMoreThanTwoSeconds() throws Exception {
+  void shouldRejectALoginThatWouldQueueForMoreThanTwoSeconds() throws Exception {
     var gate = new CountDownLatch(1);
     try (var checks = new LoginExecutor(1, Duration.ofMillis(100), Duration.ofSeconds(2))) {
       occupy(checks, gate);

@@ -24,7 +24,7 @@ class LoginRushTest {
   private static final int CLIENTS = 100;
 
   @Test
-  void shouldAdmitAllClientsOfOneUser() throws IOException {
+  void shouldAcceptABurstOfLoginsByOneUser() throws IOException {
     assertEquals(Set.of("PONG"), answers(List.of(user("app", HASH)), client -> "app"));
   }
 

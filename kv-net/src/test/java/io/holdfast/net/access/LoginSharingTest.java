@@ -31,7 +31,7 @@ class LoginSharingTest {
       new ConcurrentHashMap<>();
 
   @Test
-  void shouldLearnOnlyThePasswordThatAPeerVerified() {
+  void shouldCacheOnlyPasswordsThatAPeerVerified() {
     var a = new Node("a", 2);
     var b = new Node("b", 2);
     a.cache.add(secret(0), "right");
@@ -44,7 +44,7 @@ class LoginSharingTest {
   }
 
   @Test
-  void shouldAdmitTheClientOfAnotherNodeWithoutHashing() throws Exception {
+  void shouldSkipHashingAPasswordThatAPeerAlreadyVerified() throws Exception {
     var rules = AccessRules.ofUsers(List.of(User.withPassword("app", HASHED, Permissions.ALL)));
     var from = InetAddress.getLoopbackAddress();
     var login = new Login("app", "correct horse", "", "", "", false, "", from, List.of());
@@ -84,7 +84,7 @@ class LoginSharingTest {
   }
 
   @Test
-  void shouldFollowAPeerThroughARestart() {
+  void shouldResumeSharingVerifiedPasswordsAfterAPeerRestarts() {
     var b = new Node("b", 2);
     new Node("a", 2).cache.add(secret(0), "right");
     b.sharing.poll();
@@ -101,7 +101,7 @@ class LoginSharingTest {
   }
 
   @Test
-  void shouldLearnAUserThatThePeerLoadedFirst() {
+  void shouldCacheAPasswordFromAPeerOnlyAfterItsUserIsLoadedLocally() {
     var b = new Node("b", 1);
     new Node("a", 2).cache.add(secret(1), "right");
     b.sharing.poll();

@@ -29,7 +29,7 @@ class NkeyTest {
   }
 
   @Test
-  void shouldAcceptEitherBase64AlphabetButOnlyTheCurrentNonce() {
+  void shouldVerifyANonceSignatureInStandardOrUrlSafeBase64() {
     var key = new Nkey(PUBLIC);
     String signature = signed(NONCE);
 

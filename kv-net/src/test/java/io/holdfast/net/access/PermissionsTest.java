@@ -30,7 +30,7 @@ class PermissionsTest {
     "$JS.hub.API.STREAM.DELETE.KV_open,false",
     "$JS.API.STREAM.INFO.KV_secret,true"
   })
-  void shouldApplyDenyRulesInEitherForm(String subject, boolean permitted) {
+  void shouldApplyDenyRulesWithOrWithoutAJetStreamDomainPrefix(String subject, boolean permitted) {
     assertEquals(permitted, MIXED.mayPublish(subject));
   }
 
@@ -47,12 +47,13 @@ class PermissionsTest {
     "_INBOX.me.*,true",
     "_INBOX.*.1,false"
   })
-  void shouldPermitPatternsThatMatchNothingDenied(String pattern, boolean permitted) {
+  void shouldPermitOnlySubscriptionsThatAreAllowedAndNotFullyDenied(
+      String pattern, boolean permitted) {
     assertEquals(permitted, MIXED.maySubscribe(pattern));
   }
 
   @Test
-  void shouldFilterDeniedSubjectsFromAPermittedPattern() {
+  void shouldFilterDeniedSubjectsFromAWildcardSubscription() {
     assertTrue(MIXED.filters("news.>"));
     assertFalse(MIXED.filters("news.sport"));
     assertFalse(MIXED.mayReceive("news.private.x"));
@@ -94,7 +95,8 @@ class PermissionsTest {
     "MANAGE,$JS.API.STREAM.INFO.KV_B2,false",
     "MANAGE,$KV.BB.k,false"
   })
-  void shouldExpandABucketRightIntoSubjects(BucketRight right, String subject, boolean permitted) {
+  void shouldDerivePublishPermissionsFromABucketAccessLevel(
+      BucketRight right, String subject, boolean permitted) {
     assertEquals(permitted, Permissions.ofBuckets(Map.of("B", right)).mayPublish(subject));
   }
 

@@ -38,7 +38,7 @@ class RequestScopeTest {
         "null|true",
         "not json|true"
       })
-  void shouldCheckSubjectsInABucketConfiguration(String json, boolean permitted) {
+  void shouldRejectABucketConfigurationThatUsesForbiddenSubjects(String json, boolean permitted) {
     String subject = "$JS.API.STREAM.CREATE.KV_B";
 
     assertEquals(
@@ -48,7 +48,7 @@ class RequestScopeTest {
 
   @ParameterizedTest
   @CsvSource({"_INBOX.me.1,true", "_INBOX.>,false", "$KV.B.k,false", "elsewhere,false"})
-  void shouldCheckTheDeliverSubjectOfAConsumer(String target, boolean permitted) {
+  void shouldRejectAConsumerThatDeliversToAForbiddenSubject(String target, boolean permitted) {
     String subject = "$JS.API.CONSUMER.CREATE.KV_B.c.$KV.B.>";
     String json = "{'stream_name':'KV_B','config':{'deliver_subject':'" + target + "'}}";
 

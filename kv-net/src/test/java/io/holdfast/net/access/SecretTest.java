@@ -19,7 +19,7 @@ class SecretTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"$2a", "$2b", "$2y"})
-  void shouldCheckHashesOfEachForm(String form) {
+  void shouldVerifyPasswordsAgainstEachBcryptVersion(String form) {
     Secret secret = Secret.of(form + HASH);
 
     assertTrue(secret.isSlow());

@@ -35,7 +35,7 @@ class AbandonedConsumersTest {
 
   @Test
   @Tag("W126")
-  void shouldCostLittleMemory() throws Exception {
+  void shouldUseLittleMemoryPerAbandonedConsumer() throws Exception {
     try (var served =
         ServerFixture.start(options -> options.consumers(directory.resolve("consumers")))) {
       WireClient wire = WireClient.to(served);

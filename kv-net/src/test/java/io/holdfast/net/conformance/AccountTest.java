@@ -60,7 +60,7 @@ class AccountTest {
 
   @Test
   @Tag("W44")
-  void shouldReportAnApiLevelThatSupportsLimitMarkers() throws IOException {
+  void shouldReportAJetStreamApiLevelOfAtLeastOne() throws IOException {
     assertTrue(wire.request("$JS.API.INFO").number("api.level") >= 1);
   }
 }

@@ -155,7 +155,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldLimitStagedMessages() throws IOException {
+  void shouldLimitTheBatchSizeAndTheNumberOfOpenBatches() throws IOException {
     for (int i = 1; i <= 1000; i++) {
       wire.post("$KV.B.k" + i, "v", of("large", i));
     }
@@ -171,7 +171,7 @@ class AtomicBatchTest {
   /** As many as the specification allows, and a condition on each. */
   @Test
   @Tag("W109")
-  void shouldStoreTheLargestBatchWithAConditionOnEachOfItsMessages() throws IOException {
+  void shouldStoreAMaximumSizeBatchOfConditionalMessages() throws IOException {
     String expected = "Nats-Expected-Last-Subject-Sequence: 0";
     for (int i = 1; i < 1000; i++) {
       wire.post("$KV.B.k" + i, "v", of("largest", i, expected));

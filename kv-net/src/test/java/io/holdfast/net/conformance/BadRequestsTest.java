@@ -186,7 +186,8 @@ class BadRequestsTest {
   })
   @Tag("W38")
   @Tag("W42")
-  void shouldAnswerEveryVerb(String verb, String type, String error) throws IOException {
+  void shouldReturnTheExpectedTypeAndErrorCodeForEachApiOperation(
+      String verb, String type, String error) throws IOException {
     JsonResponse answer = wire.request("$JS.API." + verb);
 
     assertEquals(type, answer.type());
@@ -212,7 +213,8 @@ class BadRequestsTest {
   @ParameterizedTest
   @CsvSource({"0, ''", "1, ''", "2, ''", "3, 412/10185", "many, 412/10185", "-1, 412/10185"})
   @Tag("W40")
-  void shouldRejectARequiredApiLevelAboveItsOwn(String level, String error) throws IOException {
+  void shouldRejectARequestThatRequiresANewerApiLevel(String level, String error)
+      throws IOException {
     String header = "Nats-Required-Api-Level: " + level;
 
     JsonResponse answer = wire.request("$JS.API.STREAM.INFO.KV_B", "", header);

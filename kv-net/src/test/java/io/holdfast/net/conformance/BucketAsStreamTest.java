@@ -104,7 +104,7 @@ class BucketAsStreamTest {
   }
 
   @Test
-  void shouldKeepARestrictedUserFromPurgingOrImporting() throws Exception {
+  void shouldRejectAWildcardPurgeOrImportByARestrictedUser() throws Exception {
     var writer =
         new Permissions(
             new SubjectRules(List.of("$KV.B.>"), List.of("$KV.B.h.2")), SubjectRules.ALL, false);
@@ -135,7 +135,7 @@ class BucketAsStreamTest {
   }
 
   @Test
-  void shouldRefuseNewCommandsWhileAMemberMayRunTheFirstRelease() throws IOException {
+  void shouldRejectNewerFeaturesWhileAClusterMemberMayRunAnOldVersion() throws IOException {
     try (var member =
             NatsServer.start(ServerOptions.builder().port(0).build(), served.store(), () -> 3);
         var client = new RawClient(member.address().getPort())) {

@@ -23,7 +23,7 @@ class CompatibilityTest {
       root.resolve("kv-net/src/test/java/io/holdfast/net/conformance/requirements.md");
 
   @Test
-  void shouldListTheCitingTestsInEachRow() throws IOException {
+  void shouldListTheTaggedTestsForEachRequirementInTheCompatibilityTable() throws IOException {
     SortedMap<String, SortedSet<String>> citations = Citations.under(root);
     List<String> lines = Files.readAllLines(page);
     List<String> right =
@@ -41,14 +41,14 @@ class CompatibilityTest {
   }
 
   @Test
-  void shouldHaveARowForEveryCitedRequirement() throws IOException {
+  void shouldListEveryTaggedRequirementInTheCompatibilityTable() throws IOException {
     var cited = new ArrayList<>(Citations.under(root).keySet());
     cited.removeAll(numbers());
     assertEquals(List.of(), cited, "cited by tests, but not on the page");
   }
 
   @Test
-  void shouldNumberItsRowsWithoutGaps() throws IOException {
+  void shouldNumberTheCompatibilityTableRowsWithoutGaps() throws IOException {
     List<String> numbers = numbers();
     assertEquals(IntStream.rangeClosed(1, 136).mapToObj(n -> "W" + n).toList(), numbers);
   }

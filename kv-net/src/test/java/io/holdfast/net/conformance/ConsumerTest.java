@@ -81,7 +81,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W112")
-  void shouldDeliverAtOnceToAnEarlierSubscription() throws Exception {
+  void shouldDeliverImmediatelyWhenTheSubscriptionPrecedesTheConsumer() throws Exception {
     put("a");
     wire.subscribe("_D.c", "7");
 
@@ -246,7 +246,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W130")
-  void shouldReachZeroPendingWhenEntriesArePurged() throws Exception {
+  void shouldExcludePurgedEntriesFromThePendingCount() throws Exception {
     put("a", "b", "c", "d");
     consuming.push("c", "'deliver_policy':'last_per_subject','idle_heartbeat':100000000").success();
     wire.request("$JS.API.STREAM.PURGE.KV_B", "{'filter':'$KV.B.d'}").success();
@@ -266,7 +266,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W131")
-  void shouldIgnoreAcknowledgements() throws Exception {
+  void shouldIgnoreUnexpectedAndMalformedAcknowledgements() throws Exception {
     put("a");
     wire.subscribe("_D.c", "7");
     consuming.push("c", "").success();

@@ -160,7 +160,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldReturnTheLastMessageOfEachSubjectAndTheUpToSequence() throws Exception {
+  void shouldReturnTheLastMessageOfEachRequestedSubject() throws Exception {
     put("a", "b", "a", "c", "other");
     bucket.delete("b");
 
@@ -176,7 +176,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldPageThroughTheNewestMessagesUpToASequence() throws Exception {
+  void shouldPaginateTheLastMessagePerSubjectAsOfAGivenSequence() throws Exception {
     put("a", "b", "c", "a", "d", "b");
     String bounded = "{\"multi_last\":[\"$KV.B.>\"],\"up_to_seq\":4,\"batch\":2";
 
@@ -206,7 +206,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldRejectTooManyResultsAndReportEmptyOnes() throws Exception {
+  void shouldReturnAnErrorStatusForTooManyResultsOrNoResults() throws Exception {
     for (int i = 0; i < 1024; i++) {
       put("k" + i);
     }

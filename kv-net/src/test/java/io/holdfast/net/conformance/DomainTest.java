@@ -32,7 +32,7 @@ class DomainTest {
 
   @Test
   @Tag("W133")
-  void shouldAnswerTheApiAndStoreKeysUnderADomain() throws Exception {
+  void shouldServeRequestsUnderAJetStreamDomainPrefix() throws Exception {
     assertTrue(client.request("$JS.hub.API.STREAM.INFO.KV_B", "").contains("stream_info_response"));
 
     String ack = client.request("$JS.hub.API.$KV.B.some.key", "v");

@@ -154,7 +154,7 @@ class LoginTest {
         "'name':'no credentials at all'"
       })
   @Tag("W26")
-  void shouldRejectAllInvalidLoginsAlike(String fields) throws IOException {
+  void shouldRejectEveryInvalidLoginWithTheSameError(String fields) throws IOException {
     RawClient client = served.raw();
 
     assertEquals(REFUSED, client.send(connect(fields)).line());

@@ -122,7 +122,7 @@ class MessageApiTest {
 
   @Test
   @Tag("W69")
-  void shouldKeepMessagesWhereDeletesAreDenied() throws IOException {
+  void shouldRejectAMessageDeleteWhenTheStreamDeniesDeletes() throws IOException {
     wire.bucket("D", "");
     wire.put("$KV.D.k", "v");
 

@@ -177,7 +177,7 @@ class PermissionTest {
   }
 
   @Test
-  void shouldFilterDeniedMessagesFromAPermittedPattern() throws IOException {
+  void shouldFilterDeniedMessagesFromAWildcardSubscription() throws IOException {
     RawClient client = login("news").send("SUB news.> 1\r\n");
     client.untilPong();
 
@@ -209,7 +209,7 @@ class PermissionTest {
   }
 
   @Test
-  void shouldHideRepliesToOtherUsers() throws IOException {
+  void shouldRejectSubscriptionsToOtherUsersInboxes() throws IOException {
     RawClient client = login("MANAGE").send("SUB _INBOX.> 1\r\nSUB _INBOX.*.1 2\r\nSUB > 3\r\n");
     String told = client.untilPong();
 
@@ -240,7 +240,7 @@ class PermissionTest {
 
   @ParameterizedTest
   @CsvSource({"WRITE", "worker", "provisioner"})
-  void shouldKeepReadersFromChangingDurableConsumers(String user) throws IOException {
+  void shouldRejectDurableConsumerChangesByReadOnlyUsers(String user) throws IOException {
     RawClient owner = login(user).send("SUB _INBOX.o.1 1\r\n");
     RawClient reader = login("READ").send("SUB _INBOX.u.1 1\r\n");
     String create = "$JS.API.CONSUMER.CREATE.KV_MINE";

@@ -84,7 +84,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W95")
-  void shouldStoreAKnownMessageIdOnceWithinTheWindow() throws IOException {
+  void shouldIgnoreARepeatedMessageIdWithinTheDuplicateWindow() throws IOException {
     wire.bucket("B", "'duplicate_window':10000000000,'max_msgs_per_subject':5");
     String id = "Nats-Msg-Id: m";
 

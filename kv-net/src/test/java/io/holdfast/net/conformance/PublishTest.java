@@ -47,7 +47,7 @@ class PublishTest {
 
   @Test
   @Tag("W82")
-  void shouldAssignSequencesAcrossSubjectsAndSkipRejectedWrites() throws IOException {
+  void shouldAssignConsecutiveSequenceNumbersOnlyToAcceptedWrites() throws IOException {
     assertEquals(1, wire.put("$KV.B.a", "v"));
     assertEquals(2, wire.put("$KV.B.b", "v"));
     assertEquals("400/10071", wire.publish("$KV.B.a", "v", EXPECTED + "9").errorCodes());
@@ -87,7 +87,7 @@ class PublishTest {
   @Tag("W83")
   @Tag("W84")
   @Tag("W85")
-  void shouldAcceptOnlyTheExpectedSequence() throws IOException {
+  void shouldAcceptAWriteOnlyIfItsExpectedSequenceMatches() throws IOException {
     assertEquals(1, wire.put("$KV.B.k", "v", EXPECTED + "0"));
     assertEquals(2, wire.put("$KV.B.other", "v"));
     assertEquals(3, wire.put("$KV.B.k", "v", EXPECTED + "1"));
@@ -103,7 +103,7 @@ class PublishTest {
 
   @Test
   @Tag("W86")
-  void shouldCountAMarkerAsTheLastMessageOfItsSubject() throws IOException {
+  void shouldTreatADeleteOrPurgeMarkerAsTheLastMessageOfItsSubject() throws IOException {
     wire.put("$KV.B.d", "", "KV-Operation: DEL");
     wire.put("$KV.B.p", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
 
@@ -123,7 +123,8 @@ class PublishTest {
     "Nats-Expected-Last-Msg-Id: x, 400/10070 wrong last msg ID: x"
   })
   @Tag("W89")
-  void shouldEnforceTheOtherExpectationHeaders(String header, String error) throws IOException {
+  void shouldEnforceTheExpectedStreamLastSequenceAndLastMessageIdHeaders(
+      String header, String error) throws IOException {
     wire.put("$KV.B.k", "v");
     wire.put("$KV.B.k", "v", "Nats-Msg-Id: m");
 
@@ -167,7 +168,7 @@ class PublishTest {
 
   @Test
   @Tag("W91")
-  void shouldLeaveOnlyTheNewMessageOfARolledUpSubject() throws IOException {
+  void shouldRemoveEarlierMessagesWhenAPublishHasARollupHeader() throws IOException {
     for (String key : new String[] {"k", "k", "other", "k.below"}) {
       wire.put("$KV.B." + key, "v");
     }
@@ -225,7 +226,7 @@ class PublishTest {
 
   @Test
   @Tag("W81")
-  void shouldRejectAKeyWithAWildcardOrEmptyToken() throws IOException {
+  void shouldRejectAKeyWithAWildcardOrEmptySegment() throws IOException {
     for (String key : new String[] {"*", "a.*", ">", "a.>", "*.b"}) {
       assertEquals("400/10003", wire.publish("$KV.B." + key, "v").errorCodes(), key);
     }

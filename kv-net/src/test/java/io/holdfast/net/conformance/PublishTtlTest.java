@@ -63,7 +63,7 @@ class PublishTtlTest {
   })
   @Tag("W99")
   @Tag("W102")
-  void shouldExpireAfterAndNotBeforeTheTimeGiven(String ttl, int seconds) throws IOException {
+  void shouldExpireAMessageOnlyAfterItsTtlElapses(String ttl, int seconds) throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true");
     wire.put("$KV.B.k", "v", "Nats-TTL: " + ttl);
 
@@ -166,7 +166,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldExpireTheMarkerSilently() throws IOException {
+  void shouldNotNotifyWatchersWhenAnExpiryMarkerExpires() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':5000000000");
     watch();
     wire.put("$KV.B.k", "v", "Nats-TTL: 5");
@@ -184,7 +184,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldLeaveNoMarkerIfAnOlderMessageReappearsOrAfterAPurge() throws IOException {
+  void shouldWriteNoExpiryMarkerIfAnOlderValueRemainsOrTheKeyWasPurged() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':5000000000,'max_msgs_per_subject':3");
     wire.put("$KV.B.kept", "older");
     wire.put("$KV.B.kept", "newer", "Nats-TTL: 10");
@@ -199,7 +199,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldLeaveAMarkerWhenADeleteExpires() throws IOException {
+  void shouldWriteAnExpiryMarkerWhenADeleteMarkerExpires() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':60000000000,'max_age':10000000000");
     wire.put("$KV.B.k", "", "KV-Operation: DEL");
 
@@ -211,7 +211,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W105")
-  void shouldRaiseAShortTtlToTheMarkerTtlWithHistory() throws IOException {
+  void shouldRaiseAShortTtlToTheMarkerTtlWhenTheBucketKeepsHistory() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':60000000000,'max_msgs_per_subject':2");
     wire.put("$KV.B.k", "v", "X: y", "Nats-TTL: 5s", "Z: z");
 

@@ -89,7 +89,7 @@ class PullTest {
   }
 
   @Test
-  void shouldEndARequestThatDoesNotWait() throws Exception {
+  void shouldCompleteANoWaitPullWithOnlyTheAvailableMessages() throws Exception {
     consuming.create("p", "").success();
     pull("p", "_P.1", "{'batch':3,'no_wait':true}");
     assertEquals("404 No Messages", status(wire.next()));
@@ -169,7 +169,7 @@ class PullTest {
   }
 
   @Test
-  void shouldServeRequestsInTurnAndDropThoseWithoutASubscriber() throws Exception {
+  void shouldServePullRequestsInTurnAndDropThoseWithoutASubscriber() throws Exception {
     consuming.create("p", "").success();
     wire.subscribe("_GONE", "7");
     pull("p", "_GONE", "{'batch':10}");
@@ -216,7 +216,7 @@ class PullTest {
   }
 
   @Test
-  void shouldDelayRedeliveryAfterProgressOrADelayedNak() throws Exception {
+  void shouldPostponeRedeliveryAfterANakWithADelay() throws Exception {
     put("a");
     consuming.create("p", "'ack_policy':'explicit','ack_wait':60000000000").success();
     pull("p", "_P.1", "{'batch':10}");
@@ -246,7 +246,7 @@ class PullTest {
   }
 
   @Test
-  void shouldTreatAnAckAsCoveringAllEarlierMessages() throws Exception {
+  void shouldAcknowledgeAllEarlierMessagesWhenTheAckPolicyIsAll() throws Exception {
     put("a", "b", "c");
     consuming.create("p", "'ack_policy':'all'").success();
     pull("p", "_P.1", "3");
@@ -292,7 +292,7 @@ class PullTest {
   }
 
   @Test
-  void shouldRemoveAnIdleConsumerAndRejectADurableOne() throws Exception {
+  void shouldRemoveAnIdleConsumerAndRejectPushOnlyOptions() throws Exception {
     consuming.create("p", "'inactive_threshold':100000000").success();
     Eventually.until(
         Duration.ofSeconds(20), // for the tenth of a second after which it ends

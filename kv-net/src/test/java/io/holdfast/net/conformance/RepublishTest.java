@@ -31,7 +31,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldRepublishStoredMessagesWithTheirPosition() throws IOException {
+  void shouldRepublishStoredMessagesWithStreamAndSequenceHeaders() throws IOException {
     wire.bucket("B", "'republish':{'src':'$KV.B.>','dest':'out.>'}");
     wire.subscribe("out.>", "o");
     wire.put("$KV.B.other", "x");
@@ -57,7 +57,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldRepublishOnlyStoredMatchingMessagesAndOnlyHeadersIfConfigured() throws IOException {
+  void shouldApplyTheRepublishFilterAndTheHeadersOnlyOption() throws IOException {
     JsonResponse created =
         wire.bucket("B", "'republish':{'src':'$KV.B.t.*','dest':'out.$1.x','headers_only':true}");
     assertEquals("out.$1.x", created.text("config.republish.dest"));
@@ -77,7 +77,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldApplyRuleUpdatesAndCompareTheRuleOnRecreation() throws IOException {
+  void shouldApplyAChangedRepublishRuleOnUpdateButRejectItOnCreate() throws IOException {
     String rule = "'republish':{'dest':'out.>'}";
     JsonResponse created = wire.bucket("B", rule);
     assertEquals(">", created.text("config.republish.src"));

@@ -116,7 +116,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldListOnlyTheNewestEntriesAsOfTheConsumersCreation() throws Exception {
+  void shouldResumeALastPerSubjectConsumerFromItsOriginalStartPosition() throws Exception {
     put("a", "b", "a", "b", "c");
     consuming.push("w", WATCH).success();
     assertEquals(3, consuming.info("w").number("num_pending"));
@@ -173,7 +173,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldDropEndedAndInMemoryConsumers() throws Exception {
+  void shouldNotRestoreDeletedOrInMemoryConsumers() throws Exception {
     consuming.push("kept", WATCH).success();
     consuming.push("deleted", WATCH).success();
     consuming.push("memory", "'mem_storage':true," + WATCH).success();
@@ -201,7 +201,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldSignalLostDeliveriesThroughTheSequenceAfterAKill() throws Exception {
+  void shouldRepeatDeliverySequenceNumbersAfterACrashLosesConsumerProgress() throws Exception {
     wire.subscribe("_D.w", "7");
     put("a");
     consuming.push("w", WATCH).success();

@@ -57,7 +57,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldCopyHeadersExceptThoseOfTheOriginalPublish() throws IOException {
+  void shouldCopyApplicationHeadersButNotConditionOrBatchHeaders() throws IOException {
     wire.bucket("A", "'allow_atomic':true");
     wire.put(
         "$KV.A.k",
@@ -78,7 +78,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldCopyFromSeveralSourcesByTheirMappings() throws IOException {
+  void shouldApplyEachSourcesSubjectTransformWhenCopying() throws IOException {
     wire.bucket("A", "");
     wire.bucket("C", "");
     for (int i = 1; i <= 300; i++) {
@@ -133,7 +133,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldRestartFromARecreatedSource() throws IOException {
+  void shouldCopyFromTheBeginningAfterTheSourceBucketIsRecreated() throws IOException {
     wire.bucket("B", ALL_OF_A);
     wire.bucket("A", "");
     wire.put("$KV.A.first", "1");
@@ -272,7 +272,7 @@ class SourceTest {
   }
 
   @Test
-  void shouldKeepKeysWithoutAMappingAndRevisionsInAMirror() throws Exception {
+  void shouldPreserveKeyNamesInCopiesAndRevisionsInMirrors() throws Exception {
     wire.bucket("A", "");
     wire.put("$KV.A.k", "old");
     wire.put("$KV.A.k", "new");

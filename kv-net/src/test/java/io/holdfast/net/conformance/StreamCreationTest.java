@@ -85,7 +85,7 @@ class StreamCreationTest {
   @ValueSource(strings = {JAVA, GO, RUST, PYTHON, JAVASCRIPT})
   @Tag("W45")
   @Tag("W46")
-  void shouldCreateEachClientsConfigurationIdempotently(String body) throws IOException {
+  void shouldCreateAStreamIdempotentlyFromEachNatsClientsRequest(String body) throws IOException {
     JsonResponse first = wire.request(CREATE, body).success();
     JsonResponse again = wire.request(CREATE, body).success();
 
@@ -127,7 +127,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W47")
-  void shouldIgnoreMetadataOrderAndServerKeysOnRecreation() throws IOException {
+  void shouldIgnoreMetadataOrderAndReservedKeysWhenACreateIsRepeated() throws IOException {
     JsonResponse first = wire.bucket("B", "'metadata':{'a':'1','b':'2'}");
     JsonResponse again = wire.bucket("B", "'metadata':{'b':'2','_nats.req.level':'0','a':'1'}");
 
@@ -192,7 +192,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W45")
-  void shouldAdjustForLimitMarkersUnlessPedantic() throws IOException {
+  void shouldEnableTheSettingsThatExpiryMarkersNeedExceptInPedanticMode() throws IOException {
     String body = config("'subject_delete_marker_ttl':5000000000,'pedantic':true");
 
     assertEquals("400/10157", wire.request(CREATE, body).errorCodes());
@@ -212,7 +212,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W50")
-  void shouldRefuseSubjectsOfAnotherBucket() throws IOException {
+  void shouldRejectSubjectsThatOverlapAnotherBucket() throws IOException {
     wire.bucket("B", "");
 
     for (String subject : List.of("$KV.B.>", "$KV.*.x", ">", "$KV.B.a")) {
@@ -268,7 +268,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W50")
-  void shouldBoundDescriptionAndMetadata() throws IOException {
+  void shouldRejectAnOversizedDescriptionOrMetadata() throws IOException {
     String longText = "x".repeat(4097);
 
     JsonResponse description = wire.request(CREATE, config("'description':'" + longText + "'"));
@@ -297,7 +297,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W52")
-  void shouldAcceptAsManyReplicasAsThereAreNodes() throws IOException {
+  void shouldRejectMoreReplicasThanNodes() throws IOException {
     JsonResponse refused = wire.request(CREATE, config("'num_replicas':3"));
 
     assertEquals("500/10074 replicas > 1 not supported in non-clustered mode", refused.error());
@@ -311,7 +311,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W52")
-  void shouldReportNoPeersForAnUnknownPlacement() throws IOException {
+  void shouldRejectAnUnknownPlacementTagOrCluster() throws IOException {
     JsonResponse tags = wire.request(CREATE, config("'placement':{'tags':['ssd']}"));
     JsonResponse cluster = wire.request(CREATE, config("'placement':{'cluster':'east'}"));
 

@@ -48,7 +48,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W54")
-  void shouldIncludeEveryFieldAndZeroTimesForAnEmptyStream() throws IOException {
+  void shouldReportZeroCountsAndTimestampsForAnEmptyStream() throws IOException {
     wire.bucket("B", "");
 
     JsonResponse info = wire.request(INFO).success();

@@ -77,7 +77,7 @@ class StreamPurgeTest {
 
   @Test
   @Tag("W65")
-  void shouldRefuseSequenceAndKeepTogether() throws IOException {
+  void shouldRejectAPurgeWithBothASequenceAndAKeepCount() throws IOException {
     JsonResponse refused = wire.request(PURGE, "{'seq':3,'keep':1}");
 
     assertEquals("400/10003", refused.errorCodes());

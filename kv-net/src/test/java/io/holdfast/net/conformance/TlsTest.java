@@ -167,7 +167,7 @@ class TlsTest {
 
   @Test
   @Tag("W31")
-  void shouldSendPlainInfoToAClientThatWaitsForIt() throws IOException {
+  void shouldFallBackToPlainTextInfoWhenAClientDoesNotStartTheHandshake() throws IOException {
     try (var served =
             served(each -> each.start(Start.HANDSHAKE_FIRST).fallback(Duration.ofMillis(50)));
         RawClient waits = served.raw();
@@ -221,7 +221,7 @@ class TlsTest {
   }
 
   @Test
-  void shouldReloadAValidCertificateAndKeepTheOldOneOtherwise() throws IOException {
+  void shouldReplaceTheCertificateOnReloadOnlyIfTheNewOneIsValid() throws IOException {
     Path certificate = folder.resolve("live-cert.pem");
     Path key = folder.resolve("live-key.pem");
     install("server", certificate, key);
@@ -269,7 +269,7 @@ class TlsTest {
 
   @Test
   @Tag("G41")
-  void shouldListenBeyondLoopbackWithUsersAndTls() {
+  void shouldRequireUsersAndTlsToListenOnANonLoopbackAddress() {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
 
     ServerFixture.start(server -> server.host("0.0.0.0").tls(tls).access(users)).close();

@@ -32,7 +32,7 @@ class AuthenticationHandlerTest {
 
   /** Else a client could have this server keep whatever it sends while its password is checked. */
   @Test
-  void shouldReadNothingMoreWhileALoginIsChecked() throws Exception {
+  void shouldPauseReadingWhileALoginIsVerified() throws Exception {
     var goOn = new CountDownLatch(1);
     try (var gate = new Gate(USERS)) {
       occupy(gate, goOn);

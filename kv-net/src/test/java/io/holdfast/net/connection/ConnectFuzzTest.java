@@ -22,9 +22,9 @@ class ConnectFuzzTest {
       Pattern.compile("NATS/1\\.0[^\\r\\n\\x00]*\\r\\n(?:[^\\r\\n\\x00]*\\r\\n)*\\r\\n");
 
   @Test
-  void shouldReadOrRefuseAnyConnect() {
+  void shouldParseOrCleanlyRejectRandomConnectOptions() {
     FuzzRunner.run(
-        "ConnectFuzzTest#shouldReadOrRefuseAnyConnect",
+        "ConnectFuzzTest#shouldParseOrCleanlyRejectRandomConnectOptions",
         7,
         (dice, seed) -> {
           Map<String, Object> fields = new LinkedHashMap<>();
@@ -45,9 +45,9 @@ class ConnectFuzzTest {
   }
 
   @Test
-  void shouldAcceptOnlyWellFormedBlocks() {
+  void shouldAcceptOnlyWellFormedHeaderBlocks() {
     FuzzRunner.run(
-        "ConnectFuzzTest#shouldAcceptOnlyWellFormedBlocks",
+        "ConnectFuzzTest#shouldAcceptOnlyWellFormedHeaderBlocks",
         10,
         (dice, seed) -> {
           var text = new StringBuilder("NATS/1.0").append(dice.of("", " 503", " 100 Idle"));

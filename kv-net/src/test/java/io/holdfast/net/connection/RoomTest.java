@@ -20,7 +20,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldNotifyOnceForRepeatedRequests() {
+  void shouldRunAWritabilityCallbackOnceWhenRegisteredRepeatedly() {
     Runnable task = () -> told.add("told");
     room(false);
 
@@ -33,7 +33,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldNotifyAgainAfterANewRequest() {
+  void shouldRunAWritabilityCallbackAgainAfterItIsRegisteredAgain() {
     Runnable task = () -> told.add("told");
     for (int i = 0; i < 3; i++) {
       room(false);
@@ -45,7 +45,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldKeepOtherWaitersQueuedWhenTheFirstFillsTheBuffer() {
+  void shouldDeferTheNextWritabilityCallbackWhenTheFirstFillsTheBuffer() {
     room(false);
     connection.whenWritable(() -> takeTheRoom("one"));
     connection.whenWritable(() -> takeTheRoom("another"));

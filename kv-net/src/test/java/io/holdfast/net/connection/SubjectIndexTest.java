@@ -42,7 +42,7 @@ class SubjectIndexTest {
   }
 
   @Test
-  void shouldAgreeWithThePlainDefinitionOfMatching() {
+  void shouldFindTheSameMatchesAsALinearScanOfAllPatterns() {
     var random = new Random(7);
     var patterns = new ArrayList<String>();
     for (int round = 0; round < 2_000; round++) {

@@ -275,7 +275,7 @@ class ExtensionPermissionTest {
   }
 
   @Test
-  void shouldProbeEveryOperationAndCondition() {
+  void shouldCoverEveryOperationAndConditionTypeInThePermissionChecks() {
     var missing = new HashSet<Class<?>>(List.of(Operation.class.getPermittedSubclasses()));
     missing.addAll(List.of(Condition.class.getPermittedSubclasses()));
     Stream.of(secretOperations(), secretConditions(), bucketConditions())
@@ -285,7 +285,7 @@ class ExtensionPermissionTest {
   }
 
   @Test
-  void shouldObeyADenialOfMessageGetWithoutDirectGets() throws Exception {
+  void shouldEnforceAMessageGetDenyRuleWhenDirectGetsAreDisabled() throws Exception {
     var flags = new BucketConfig.StreamFlags(false, true, false, true, true, true);
     store.createBucket(BucketConfig.builder("B").flags(flags).build());
     try (var server = serve(deny("$JS.API.STREAM.MSG.GET.KV_B"));

@@ -64,7 +64,7 @@ class GoldenMessagesTest {
   }
 
   @Test
-  void shouldWriteAndReadACountedCondition() {
+  void shouldWriteAndReadAKeyCountCondition() {
     var transaction =
         Transaction.when(new Condition.FewerUnder("p.", 3)).then(Operation.Delete.of("a")).build();
     var request = new TxnRequest(transaction, MessageId.NONE, 0);
@@ -126,7 +126,7 @@ class GoldenMessagesTest {
   }
 
   @Test
-  void shouldWriteAndReadReads() {
+  void shouldWriteAndReadGetAndListRequests() {
     var get = new GetRequest("a", 0, Consistency.atLeast(5));
     var list = new ListRequest(List.of("a.*", "b.>"), true, true);
 
@@ -191,7 +191,7 @@ class GoldenMessagesTest {
   }
 
   @Test
-  void shouldRoundTimesToLiveUp() {
+  void shouldRoundTtlsUpToWholeMilliseconds() {
     assertEquals(2, TtlMillis.of(new Ttl(1_000_001)));
     assertEquals(1, TtlMillis.of(new Ttl(1_000_000)));
     assertEquals(-1, TtlMillis.of(Ttl.NEVER));

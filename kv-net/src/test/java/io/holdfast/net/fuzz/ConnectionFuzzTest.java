@@ -45,10 +45,10 @@ class ConnectionFuzzTest {
   }
 
   @Test
-  void shouldEndEveryConnectionAndServeItsNeighbour() throws IOException {
+  void shouldServeAHealthyClientWhileOthersSendRandomInput() throws IOException {
     try (FuzzClient neighbour = server.connect().hello()) {
       FuzzRunner.run(
-          "ConnectionFuzzTest#shouldEndEveryConnectionAndServeItsNeighbour",
+          "ConnectionFuzzTest#shouldServeAHealthyClientWhileOthersSendRandomInput",
           1,
           (dice, seed) -> {
             try (FuzzClient client = server.connect()) {

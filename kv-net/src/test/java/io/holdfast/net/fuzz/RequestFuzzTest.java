@@ -57,8 +57,8 @@ class RequestFuzzTest {
   }
 
   @Test
-  void shouldAnswerEveryRequestOfTheExtension() {
-    run("RequestFuzzTest#shouldAnswerEveryRequestOfTheExtension", 4, WriteGenerator::extension);
+  void shouldAnswerEveryHoldfastExtensionRequest() {
+    run("RequestFuzzTest#shouldAnswerEveryHoldfastExtensionRequest", 4, WriteGenerator::extension);
   }
 
   private static void run(

@@ -146,7 +146,7 @@ class HttpEndpointTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"Content-Length: 1", "content-length: 99999999999", "Transfer-Encoding: chunked"})
-  void shouldRefuseABody(String header) throws IOException {
+  void shouldRejectARequestWithABody(String header) throws IOException {
     assertStatus(413, ask("GET /page HTTP/1.1\r\n" + header + "\r\n\r\nx"));
   }
 
@@ -162,7 +162,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldEndAConnectionThatNeverFinishesItsRequest() throws IOException {
+  void shouldTimeOutAnIncompleteRequest() throws IOException {
     endpoint.close();
     endpoint = start(Duration.ofMillis(200));
     try (var client = new Client()) {
@@ -181,7 +181,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldRefuseMoreConnectionsThanItServes() throws IOException {
+  void shouldReturn503WhenTheConnectionLimitIsReached() throws IOException {
     List<Client> silent = new ArrayList<>();
     try {
       for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
@@ -235,7 +235,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldIgnoreTheCookiesOfOtherApplications() throws IOException {
+  void shouldAcceptLargeAndNonAsciiCookies() throws IOException {
     String large = ("session=" + "x".repeat(4000) + "; ").repeat(12);
     assertStatus(200, ask("GET /page HTTP/1.1\r\nCookie: " + large + "\r\n\r\n"));
     assertStatus(200, ask("GET /page HTTP/1.1\r\nCookie: città=東京; name=Åsa\r\n\r\n"));

@@ -141,7 +141,7 @@ class JnatsKeyValueTest {
   @Tag("W70")
   @Tag("W74")
   @Tag("W82")
-  void shouldPutGetAndCountRevisions() throws Exception {
+  void shouldAssignIncreasingRevisionsAndGetValuesByRevision() throws Exception {
     KeyValue kv = bucket("B", 3);
 
     assertEquals(1, kv.put("a.b", "one"));
@@ -219,7 +219,7 @@ class JnatsKeyValueTest {
 
   @Test
   @Tag("W64")
-  void shouldPurgeDeletes() throws Exception {
+  void shouldRemoveTheHistoryOfDeletedKeysOnPurge() throws Exception {
     KeyValue kv = bucket("B", 3);
     kv.put("gone", "1");
     kv.put("gone", "2");
@@ -321,7 +321,7 @@ class JnatsKeyValueTest {
   }
 
   @Test
-  void shouldReportAFullStoreByTheCodeForInsufficientStorage() throws Exception {
+  void shouldReturnTheInsufficientStorageErrorWhenTheStoreIsFull() throws Exception {
     KeyValue store = bucket("FULL", 1);
     // Large enough to make room for another key: its purge marker stays.
     store.put("a", bytes("1".repeat(1_000)));

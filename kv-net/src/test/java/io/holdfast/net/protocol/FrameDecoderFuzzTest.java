@@ -54,9 +54,9 @@ class FrameDecoderFuzzTest {
   }
 
   @Test
-  void shouldDecodeMalformedInputAlikeAtAnySplit() {
+  void shouldDecodeMalformedInputIdenticallyWhereverItIsSplit() {
     FuzzRunner.run(
-        "FrameDecoderFuzzTest#shouldDecodeMalformedInputAlikeAtAnySplit",
+        "FrameDecoderFuzzTest#shouldDecodeMalformedInputIdenticallyWhereverItIsSplit",
         35,
         (dice, seed) -> {
           byte[] bytes = ByteMutator.mangle(dice, bytes(frames(dice)));

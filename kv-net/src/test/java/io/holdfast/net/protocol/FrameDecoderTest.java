@@ -56,7 +56,7 @@ class FrameDecoderTest {
 
   @Test
   @Tag("W10")
-  void shouldReadTheSameFramesWhereverTheSessionIsCut() {
+  void shouldDecodeTheSameFramesWhereverTheInputIsSplit() {
     List<ClientFrame> whole = decode(List.of(SESSION));
 
     for (int cut = 1; cut < SESSION.length(); cut++) {
@@ -108,7 +108,7 @@ class FrameDecoderTest {
 
   @Test
   @Tag("W23")
-  void shouldReadNothingAfterAViolation() {
+  void shouldIgnoreInputAfterAProtocolViolation() {
     assertEquals(
         violation("Unknown Protocol Operation"), decode(List.of("FOO\r\nPING\r\n", "PING\r\n")));
   }
@@ -176,7 +176,7 @@ class FrameDecoderTest {
 
   @Test
   @Tag("W25")
-  void shouldBoundPayloadsMoreTightlyBeforeConnect() {
+  void shouldApplyASmallerPayloadLimitBeforeTheConnectCommand() {
     assertEquals(violation("Maximum Payload Violation"), decode(List.of("PUB a 16385\r\n")));
   }
 

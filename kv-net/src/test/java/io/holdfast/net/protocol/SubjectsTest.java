@@ -17,7 +17,7 @@ class SubjectsTest {
         "foo*,foox,false",
     "$KV.B.>,$KV.B,false", "$KV.B.>,$KV.B.k,true"
   })
-  void shouldMatchWholeTokens(String pattern, String subject, boolean expected) {
+  void shouldMatchSubjectsSegmentBySegment(String pattern, String subject, boolean expected) {
     assertEquals(expected, Subjects.matches(pattern, subject));
   }
 
@@ -31,7 +31,7 @@ class SubjectsTest {
     ">,x,true",
     "a.>,a,false"
   })
-  void shouldFindOverlaps(String left, String right, boolean expected) {
+  void shouldDetectWhetherTwoPatternsOverlap(String left, String right, boolean expected) {
     assertEquals(expected, Subjects.overlap(left, right));
     assertEquals(expected, Subjects.overlap(right, left));
   }
@@ -53,7 +53,7 @@ class SubjectsTest {
   }
 
   @Test
-  void shouldAcceptWildcardsOnlyAsWholeTokens() {
+  void shouldRecognizeWildcardsOnlyAsWholeSegments() {
     assertTrue(Subjects.isLiteral("foo*.a>b"));
     assertFalse(Subjects.isLiteral("foo.*"));
     assertFalse(Subjects.isLiteral(">"));

@@ -64,7 +64,7 @@ class BucketCopyTest {
   }
 
   @Test
-  void shouldKeepRevisionsAndTimesAlthoughARequestAndAReplyAreLost() throws Exception {
+  void shouldPreserveRevisionsAndTimestampsDespiteLostMessages() throws Exception {
     try (var first = new RemoteFixture();
         var second = new RemoteFixture();
         var from = first.connect();
@@ -118,7 +118,8 @@ class BucketCopyTest {
 
   @Test
   @Tag("extended")
-  void shouldKeepTheLongestHistoryOfAnUnlimitedStream(@TempDir Path folder) throws Exception {
+  void shouldWarnWhenTheSourcesHistoryLimitExceedsTheMaximum(@TempDir Path folder)
+      throws Exception {
     try (var server = NatsServerProcess.startOrSkip(folder);
         var nats = RemoteStore.connect(RemoteOptions.to(server.url()).build());
         var fixture = new RemoteFixture();

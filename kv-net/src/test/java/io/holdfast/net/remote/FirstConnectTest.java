@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class FirstConnectTest {
   @Test
-  void shouldTryAgainWhenTheOnlyServerEndsTheHandshake() throws Exception {
+  void shouldRetryWhenTheOnlyServerDisconnectsDuringTheHandshake() throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (var fixture = new RemoteFixture();
         var front = new ServerSocket(0, 1, loopback)) {

@@ -113,7 +113,7 @@ class LeaderFollowingTest {
   }
 
   @Test
-  void shouldFollowAListedLeaderByDefault() throws Exception {
+  void shouldConnectToTheLeaderByDefaultIfItsUrlIsConfigured() throws Exception {
     var options =
         RemoteOptions.to("nats://" + addressOf(one), "nats://" + addressOf(other))
             .requestTimeout(Duration.ofSeconds(1))
@@ -129,7 +129,7 @@ class LeaderFollowingTest {
   }
 
   @Test
-  void shouldNotConnectToAnUnlistedLeaderByDefault() throws Exception {
+  void shouldNotConnectToTheLeaderByDefaultIfItsUrlIsNotConfigured() throws Exception {
     lead(one);
     try (NatsServer third = serve();
         var store =

@@ -81,7 +81,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldPutOnce(Replies treatment) throws InterruptedException {
+  void shouldApplyAPutOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
     long revision =
         withLostAnswer(
             treatment, () -> bucket.putAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
@@ -92,7 +92,7 @@ class LostAnswerTest {
 
   /** A large value is sent again only on a new connection. */
   @Test
-  void shouldPutALargeValueOnce() throws InterruptedException {
+  void shouldWriteALargeValueOnceWhenTheReplyIsLost() throws InterruptedException {
     Bytes large = Bytes.wrap(new byte[200_000]);
 
     long revision =
@@ -104,7 +104,8 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCreateOnceWhenTheRetryFindsTheKey(Replies treatment) throws InterruptedException {
+  void shouldReportACreateAsSuccessfulWhenTheFirstReplyIsLost(Replies treatment)
+      throws InterruptedException {
     long revision =
         withLostAnswer(
             treatment, () -> bucket.createAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
@@ -114,8 +115,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldUpdateOnceWhenTheRetryFindsAnotherRevision(Replies treatment)
-      throws InterruptedException {
+  void shouldApplyAnUpdateOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
     long first = bucket.put("k", "1");
 
     long second =
@@ -128,7 +128,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldDeleteOnce(Replies treatment) throws InterruptedException {
+  void shouldApplyADeleteOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
     long first = bucket.put("k", "1");
 
     assertEquals(first + 1, withLostAnswer(treatment, () -> bucket.deleteAsync("k", first)));
@@ -137,7 +137,8 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCommitOnce(Replies treatment) throws InterruptedException {
+  void shouldCommitATransactionOnceWhenTheReplyIsLost(Replies treatment)
+      throws InterruptedException {
     var both =
         Transaction.when(new Condition.KeyAbsent("a"))
             .then(Operation.Put.of("a", Bytes.utf8("1")))
@@ -241,7 +242,7 @@ class LostAnswerTest {
   }
 
   @Test
-  void shouldRefuseTheSecondOfTwoUpdatesOfOneRevision() throws InterruptedException {
+  void shouldRejectASecondUpdateWithTheSameExpectedRevision() throws InterruptedException {
     long first = bucket.put("k", "1");
     bucket.update("k", Bytes.utf8("2"), first);
 

@@ -78,7 +78,7 @@ class NamedServersTest {
   }
 
   @Test
-  void shouldVerifyTheNamesOfAdvertisedNodesToo() throws Exception {
+  void shouldVerifyTheCertificateHostNameOfAnAdvertisedNode() throws Exception {
     try (var named = serve("localhost");
         var told = serve("elsewhere")) {
       named.server().advertise(List.of("localhost:" + told.port()));
@@ -95,7 +95,7 @@ class NamedServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"localhost", "address"})
-  void shouldAcceptTheConfiguredNameOrTheAddressOfAnAdvertisedNode(String certificate)
+  void shouldAcceptACertificateForTheConfiguredHostOrTheAdvertisedAddress(String certificate)
       throws Exception {
     try (var named = serve("localhost");
         var told = serve(certificate)) {
@@ -109,7 +109,7 @@ class NamedServersTest {
   }
 
   @Test
-  void shouldReportAFailedHandshakeWithAnAdvertisedAddressOnce() throws Exception {
+  void shouldLogAFailedTlsHandshakeWithAnAdvertisedNodeOnlyOnce() throws Exception {
     try (var log = new LogText();
         var named = serve("localhost");
         var told = serve("elsewhere")) {

@@ -86,7 +86,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
   }
 
   @Test
-  void shouldUpdateABucketWhoseSourceHasNoMapping() throws Exception {
+  void shouldUpdateABucketWhoseSourceHasNoSubjectTransform() throws Exception {
     String source = newName();
     String name = newName();
     store().createBucket(BucketConfig.of(source));
@@ -143,7 +143,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
 
   @Override
   @Test
-  public void shouldListAgainWhenHistoryWasLost() {
+  public void shouldSignalAResyncWhenTheStartRevisionHasExpired() {
     abort("a NATS server does not tell which history it dropped");
   }
 

@@ -61,7 +61,7 @@ class NatsServerDigestTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5})
-  void shouldNotListKeysAgainWhenOtherKeysChange(int history) throws Exception {
+  void shouldReuseTheDigestWhenOnlyUnrelatedKeysChange(int history) throws Exception {
     create(history);
     long before = digest().hash();
     int listed = listings.get();
@@ -75,7 +75,7 @@ class NatsServerDigestTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5})
-  void shouldNoticeEveryKindOfChange(int history) throws Exception {
+  void shouldChangeTheDigestAfterEveryKindOfWriteOrRemoval(int history) throws Exception {
     create(history);
 
     assertNoticed(() -> bucket.put("a.0", "changed"));

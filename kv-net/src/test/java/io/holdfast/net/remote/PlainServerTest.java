@@ -92,7 +92,7 @@ class PlainServerTest {
   }
 
   @Test
-  void shouldReportAKeyThatIsRecreatedAndDeletedBeforeEachRetryAsExisting() throws Exception {
+  void shouldFailACreateWhenAnotherClientKeepsCreatingAndDeletingTheKey() throws Exception {
     Bucket rival = local.bucket("B");
     var options = RemoteFixture.optionsFor(url).attemptTimeout(Duration.ofSeconds(30)).build();
     var contended =
@@ -117,7 +117,7 @@ class PlainServerTest {
   }
 
   @Test
-  void shouldListThroughConsumers() throws InterruptedException {
+  void shouldListKeysEntriesAndHistoryOnPlainNats() throws InterruptedException {
     bucket.put("b", "1");
     bucket.put("a", "2");
     bucket.put("b", "3");
@@ -134,7 +134,7 @@ class PlainServerTest {
 
   /** As nats-server 2.9.10 does, now and then, where entries are replaced while they are listed. */
   @Test
-  void shouldFinishAListingWhenACountedEntryNeverArrives() throws InterruptedException {
+  void shouldFinishAListingWhenFewerEntriesArriveThanAnnounced() throws InterruptedException {
     bucket.put("a", "1");
     bucket.put("b", "2");
     var options = RemoteFixture.optionsFor(url).watchHeartbeat(Duration.ofMinutes(1)).build();

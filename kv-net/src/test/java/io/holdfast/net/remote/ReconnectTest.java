@@ -53,7 +53,7 @@ class ReconnectTest {
   }
 
   @Test
-  void shouldLeaveANodeThatIsCutOffFromTheOthers() throws InterruptedException {
+  void shouldFailOverFromANodeThatIsPartitionedFromTheCluster() throws InterruptedException {
     try (var first = new PartitionedNode(served.local());
         var second = new PartitionedNode(served.local());
         KeyValueStore store = connect(first.url(), second.url())) {
@@ -65,7 +65,7 @@ class ReconnectTest {
   }
 
   @Test
-  void shouldLeaveAHungServerForAnotherThatIsListed() throws InterruptedException {
+  void shouldFailOverFromAHungServerToAnotherConfiguredServer() throws InterruptedException {
     other.partition();
     try (KeyValueStore store = connect(one.url(), other.url())) {
       Bucket bucket = store.createBucket(BucketConfig.of("B"));

@@ -66,7 +66,7 @@ class RemoteLoadTest {
   }
 
   @Test
-  void shouldReadTheEndsOfAQueueInConstantBytes() throws Exception {
+  void shouldTransferConstantBytesPerRangeReadAsAQueueGrows() throws Exception {
     long few = readRanges(100);
     long many = readRanges(10_000);
 
@@ -75,7 +75,7 @@ class RemoteLoadTest {
   }
 
   @Test
-  void shouldReadRangesFromAServerThatIgnoresThem() throws Exception {
+  void shouldReadKeyRangesEvenIfTheServerIgnoresRangeOptions() throws Exception {
     serverKnowsFields = false;
 
     assertTrue(readRanges(100) > 5_000, "the server listed everything");
@@ -84,7 +84,7 @@ class RemoteLoadTest {
   }
 
   @Test
-  void shouldRenewAndReadALeaseBehindABurstOfWrites() throws Exception {
+  void shouldRenewAndReadALeaseDuringABurstOfWrites() throws Exception {
     var lease = WriteOptions.DEFAULT.ttl(Duration.ofHours(1));
     long revision = remote.create("lease", Bytes.EMPTY, lease);
     var value = Bytes.wrap(new byte[64 << 10]);
@@ -138,7 +138,7 @@ class RemoteLoadTest {
   }
 
   @Test
-  void shouldReceiveOnlyTheDigestOfAListing() throws Exception {
+  void shouldFetchAListingsDigestWithoutTransferringItsEntries() throws Exception {
     for (int i = 0; i < 100; i++) {
       local.put("q." + i, "v".repeat(1000));
     }

@@ -134,7 +134,7 @@ class RemoteLoginTest {
 
   /** As while a password is changed on one server after the other. */
   @Test
-  void shouldTryEachServerBeforeItGivesUp() throws Exception {
+  void shouldTryEachServerUntilOneAcceptsTheLogin() throws Exception {
     try (var knows = ServerFixture.start(server -> server.access(USERS));
         var doesNot = ServerFixture.start(server -> server.access(others()));
         var nobody = ServerFixture.start(server -> server.access(others()))) {
@@ -153,7 +153,7 @@ class RemoteLoginTest {
 
   /** The nodes tell of each other, and not how to log in. */
   @Test
-  void shouldUseTheCredentialsOfItsUrlAtAdvertisedNodes() throws Exception {
+  void shouldReuseUrlCredentialsWhenConnectingToAdvertisedNodes() throws Exception {
     try (var named = ServerFixture.start(server -> server.access(USERS));
         var told = ServerFixture.start(server -> server.access(USERS))) {
       named.server().advertise(List.of("127.0.0.1:" + told.port()));
@@ -293,7 +293,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldRejectACertificateWithoutItsKeyAndInvalidFiles() {
+  void shouldRejectIncompleteOrInvalidTlsFiles() {
     assertThrows(
         InvalidArgumentException.class,
         () -> new ClientTls(null, authority.certificateOf("app"), null, false));

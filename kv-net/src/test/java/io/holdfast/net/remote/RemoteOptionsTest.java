@@ -29,7 +29,7 @@ class RemoteOptionsTest {
   }
 
   @Test
-  void shouldNameAnOptionOutOfItsRange() {
+  void shouldNameTheOptionInTheErrorWhenAValueIsOutOfRange() {
     Duration none = Duration.ZERO;
     Duration ages = Duration.ofDays(200_000);
     Duration second = Duration.ofSeconds(1);

@@ -135,7 +135,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldListAtOneRevision() throws InterruptedException {
+  void shouldListKeysEntriesAndHistoryAtTheCurrentRevision() throws InterruptedException {
     bucket.put("b", "2");
     bucket.put("a", "1");
     bucket.put("c.d", "3");
@@ -152,7 +152,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldNeverShowALiveKeyWithoutHistoryWhileItIsWritten() throws InterruptedException {
+  void shouldNeverReturnAnEmptyHistoryWhileAKeyIsOverwritten() throws InterruptedException {
     Bucket written = served.local().createBucket(BucketConfig.of("NEWEST"));
     Bucket read = store.bucket("NEWEST");
     written.put("k", "first");
@@ -178,7 +178,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldListThroughAConsumerIfOneReplyIsTooSmall() throws InterruptedException {
+  void shouldListAllEntriesWhenTheyDoNotFitInOneReply() throws InterruptedException {
     Bytes value = Bytes.wrap(new byte[30_000]);
     for (int i = 0; i < 60; i++) {
       bucket.put("k" + i, value);
@@ -312,7 +312,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldSyncAtOnceWhenNothingMatches() throws InterruptedException {
+  void shouldReportAWatchAsCaughtUpWhenNoExistingKeyMatches() throws InterruptedException {
     bucket.put("a", "1");
     var heard = new RecordedWatch();
 
@@ -373,7 +373,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldEndWatchesAndCallsWhenItIsClosed() throws InterruptedException {
+  void shouldCloseWatchesAndRejectCallsAfterTheStoreCloses() throws InterruptedException {
     var heard = new RecordedWatch();
     bucket.watch(WatchOptions.all(), heard);
     heard.next();

@@ -105,7 +105,7 @@ class RenewedFilesTest {
   }
 
   @Test
-  void shouldKeepItsCertificateWhileTheNewOneHasNoKey() throws Exception {
+  void shouldUseTheOldCertificateWhileTheNewOneDoesNotMatchTheKey() throws Exception {
     try (var log = new LogText();
         var served = ServerFixture.start(server -> server.tls(only(before)));
         var store = RemoteStore.connect(encrypted(served))) {
@@ -131,7 +131,7 @@ class RenewedFilesTest {
   }
 
   @Test
-  void shouldAskASupplierForThePasswordOfEachConnectionUntilItSucceeds() throws Exception {
+  void shouldReconnectWithANewPasswordAfterThePasswordSupplierRecovers() throws Exception {
     var passwords = new ConcurrentLinkedQueue<>(List.of("first"));
     try (var served = ServerFixture.start(server -> server.access(withPassword("first")));
         var store = RemoteStore.connect(to(served).user("app", passwords::remove).build())) {

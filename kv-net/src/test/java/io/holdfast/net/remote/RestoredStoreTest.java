@@ -55,7 +55,7 @@ class RestoredStoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("G22")
-  void shouldListAgainAndReceiveLaterWrites(boolean plain) throws Exception {
+  void shouldResyncAWatchAfterTheServerIsRestoredFromABackup(boolean plain) throws Exception {
     var bucket = served.createBucket(BucketConfig.of("B"));
     bucket.put("kept", "old");
     var backup = new ByteArrayOutputStream();
@@ -87,7 +87,7 @@ class RestoredStoreTest {
 
   /** The restored bucket has as many entries as the listed one, and none that is newer. */
   @Test
-  void shouldNotKeepTheDigestOfALostWriteOnAPlainServer() throws Exception {
+  void shouldRecomputeTheDigestAfterAPlainNatsServerIsRestored() throws Exception {
     var bucket = served.createBucket(BucketConfig.of("B"));
     for (int i = 0; i < 20; i++) {
       bucket.put("k" + i, "old");

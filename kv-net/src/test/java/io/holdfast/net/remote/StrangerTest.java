@@ -27,7 +27,7 @@ class StrangerTest {
 
   @Test
   @SuppressWarnings("try") // The store only has to be open.
-  void shouldSendNothingToAnAdvertisedServerOfAnotherKind() throws Exception {
+  void shouldSendNothingToAnAdvertisedServerOutsideTheCluster() throws Exception {
     try (var stranger = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         var served = ServerFixture.start()) {
       served.server().advertise(List.of("127.0.0.1:" + stranger.getLocalPort()));

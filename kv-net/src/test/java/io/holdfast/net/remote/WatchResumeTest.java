@@ -128,7 +128,7 @@ class WatchResumeTest {
   }
 
   @Test
-  void shouldResumeAfterAnEntryWithALookalikeHeader() throws InterruptedException {
+  void shouldDeliverAnEntryWithAMalformedLeaseHeader() throws InterruptedException {
     var headers = Headers.of("Holdfast-Lease", "no lease at all");
     // No store of ours takes that from an application, but a plain NATS server does.
     var put = WriteOptions.DEFAULT.headers(headers).put("k", Bytes.utf8("1"));
@@ -145,7 +145,7 @@ class WatchResumeTest {
   /** Between the look at the bucket and the consumer, another bucket takes the name. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldListAgainWhenTheBucketIsRecreatedDuringAResume(boolean longer)
+  void shouldResyncWhenTheBucketIsRecreatedWhileTheWatchResumes(boolean longer)
       throws InterruptedException {
     int entries = longer ? 4 : 2;
     var options = RemoteFixture.optionsFor(proxy.url()).build();
@@ -188,7 +188,7 @@ class WatchResumeTest {
   }
 
   @Test
-  void shouldListAgainWhenHistoryWasLostMeanwhile() throws Exception {
+  void shouldResyncWhenHistoryWasLostDuringADisconnect() throws Exception {
     var keyTtl = WriteOptions.DEFAULT.ttl(Duration.ofMillis(100));
     local.put("gone", "1");
     local.put("kept", "2");
@@ -215,7 +215,7 @@ class WatchResumeTest {
   }
 
   @Test
-  void shouldListAgainAfterTheBucketIsRecreated() throws InterruptedException {
+  void shouldResyncAfterTheBucketIsRecreated() throws InterruptedException {
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {

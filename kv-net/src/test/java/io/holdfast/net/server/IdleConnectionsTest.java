@@ -37,7 +37,7 @@ class IdleConnectionsTest {
   private final ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
 
   @Test
-  void shouldCostLittleMemory() throws Exception {
+  void shouldUseLittleMemoryPerIdleConnection() throws Exception {
     assumeTrue(Files.exists(Path.of("/proc/self/status")), "resident memory is read from /proc");
     Process server = start();
     var clients = new ArrayList<SocketChannel>();

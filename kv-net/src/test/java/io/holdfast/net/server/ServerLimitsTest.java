@@ -121,7 +121,7 @@ class ServerLimitsTest {
 
   /** Whatever came in together with what ended the connection. */
   @Test
-  void shouldExecuteNothingAfterAnError_G37() throws Exception {
+  void shouldIgnoreCommandsAfterAProtocolError_G37() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient listener = served.raw().connect().send("SUB > 1\r\n");
       listener.untilPong();
@@ -135,7 +135,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W35")
   @Tag("G24")
-  void shouldDisconnectAClientThatStopsReading_35() throws Exception {
+  void shouldDisconnectAClientThatStopsReading() throws Exception {
     try (var served =
         ServerFixture.start(options -> options.writeDeadline(Duration.ofMillis(100)))) {
       RawClient slow = served.raw().connect().send("SUB flood 1\r\n");
@@ -155,7 +155,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldAnnounceLameDuckModeAndServeClientsUntilTheyLeave_34() throws Exception {
+  void shouldAnnounceLameDuckModeAndServeClientsUntilTheyLeave() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient client = served.raw().connect();
       client.untilPong();
@@ -171,7 +171,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldNotCloseAllConnectionsAtOnce_34() throws Exception {
+  void shouldCloseConnectionsGraduallyDuringGracefulShutdown() throws Exception {
     try (var served = ServerFixture.start()) {
       served.raw().connect().untilPong();
       served.raw().connect().untilPong();
@@ -188,7 +188,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldCloseEveryConnectionThatRemains_34() throws Exception {
+  void shouldCloseAllRemainingConnectionsDuringGracefulShutdown() throws Exception {
     try (var served = ServerFixture.start()) {
       var clients = List.of(served.raw().connect(), served.raw().connect());
       for (RawClient client : clients) {
@@ -221,7 +221,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W36")
-  void shouldAdvertiseOtherServers_36() throws Exception {
+  void shouldAdvertiseOtherServers() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient early = served.raw().connect();
       early.untilPong();
@@ -237,7 +237,7 @@ class ServerLimitsTest {
   }
 
   @Test
-  void shouldSendNoUpdateBeforeTheFirstPong() throws Exception {
+  void shouldDeferInfoUpdatesUntilAfterTheFirstPong() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient client = served.raw();
       client.send("CONNECT {\"protocol\":1,\"verbose\":true}\r\n");
@@ -254,7 +254,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W36")
-  void shouldAdvertiseServersThatAppearDuringTheHandshake_36() throws Exception {
+  void shouldAdvertiseServersThatAppearDuringTheHandshake() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient client = served.raw();
       served.server().advertise(List.of("127.0.0.2:4222"));
@@ -268,7 +268,7 @@ class ServerLimitsTest {
   /** The answer comes while what was asked for before is on its way. */
   @Test
   @Tag("W32")
-  void shouldAnswerAPingAmidALargeDelivery_32() throws Exception {
+  void shouldAnswerAPingAmidALargeDelivery() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient reader = served.raw().connect().send("SUB flood 1\r\n");
       reader.untilPong();
@@ -360,7 +360,7 @@ class ServerLimitsTest {
   }
 
   @Test
-  void shouldKeepOtherConnectionsWhenOneIsMalformed_G37() throws Exception {
+  void shouldCloseOnlyTheConnectionThatSendsMalformedInput_G37() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient good = served.raw().connect();
       RawClient bad = served.raw().connect();

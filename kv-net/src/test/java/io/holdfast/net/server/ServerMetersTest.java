@@ -17,7 +17,7 @@ class ServerMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void shouldShowZeroBeforeTheFirstConnection() {
+  void shouldReportZeroMetersBeforeTheFirstConnection() {
     try (var served = ServerFixture.start(options -> options.meters(registry))) {
       assertTrue(served.port() > 0);
       assertEquals(0, gauge("holdfast.server.connections"));
@@ -71,7 +71,7 @@ class ServerMetersTest {
   }
 
   @Test
-  void shouldCountAViolationThatIsNotReportedToTheClient() throws IOException {
+  void shouldCountAMalformedPublishAsAProtocolError() throws IOException {
     try (var served = ServerFixture.start(options -> options.meters(registry));
         RawClient client = served.raw().connect()) {
       client.send("PUB a -1\r\n");
@@ -83,7 +83,7 @@ class ServerMetersTest {
 
   /** Sends far more than the limit and what the system's socket buffers take. */
   @Test
-  void shouldCountAClientDisconnectedForItsBacklog() throws IOException {
+  void shouldCountADisconnectedSlowConsumerAsAnError() throws IOException {
     int limit = 2 * 1024 * 1024;
     try (var served =
             ServerFixture.start(options -> options.meters(registry).maxPendingBytes(limit));

@@ -57,7 +57,7 @@ class TlsGateTest {
   }
 
   @Test
-  void shouldTimeOutOnlyWhileWaitingForTheClient() {
+  void shouldNotCountServerQueueingTimeTowardTheHandshakeTimeout() {
     advance(4);
     assertTrue(channel.isOpen());
 
@@ -72,7 +72,7 @@ class TlsGateTest {
   }
 
   @Test
-  void shouldCloseOnExcessInputWhileTheHandshakeIsQueued() {
+  void shouldDisconnectAClientThatSendsTooMuchWhileItsHandshakeIsQueued() {
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[100_000]));
 
     assertFalse(channel.isOpen());

@@ -19,7 +19,7 @@ class AddressBookTest {
 
   /** It has a vote until the leader has changed the voters, which needs its answers. */
   @Test
-  void shouldFindANodeThatIsBeingRemoved() {
+  void shouldResolveTheAddressOfANodeThatIsBeingRemoved() {
     Roster both = Roster.founding(new TreeMap<>(Map.of("n1", FIRST, "n2", SECOND)));
     var book = new AddressBook(Map.of(), both);
     var leaving = new Member(2, 0).endpoint();
@@ -32,7 +32,7 @@ class AddressBookTest {
 
   /** Else a majority could be missing to take its vote away. */
   @Test
-  void shouldAcceptANodeThatIsBeingRemovedWhileItIsAVoter() {
+  void shouldAcceptARemovedNodeOnlyWhileItIsStillAVoter() {
     Roster both = Roster.founding(new TreeMap<>(Map.of("n1", FIRST, "n2", SECOND)));
     var book = new AddressBook(Map.of(), both);
     var leaving = new Member(2, 0);
@@ -46,7 +46,7 @@ class AddressBookTest {
   }
 
   @Test
-  void shouldNameCurrentReplacedAndRemovedNodes() {
+  void shouldReturnDisplayNamesForCurrentReplacedAndRemovedNodes() {
     Roster initial =
         Roster.NONE
             .with("east", InetSocketAddress.createUnresolved("localhost", 7001))

@@ -90,7 +90,7 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldNotActOnASingleObservation() {
+  void shouldNotTransferLeadershipAfterASingleSlowDiskReading() {
     slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
 
     poll(3, 1);
@@ -109,7 +109,7 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldNotRepeatARequestThatAnEarlierReleaseRejects() {
+  void shouldNotRepeatAHealthQueryThatAnOlderNodeRejects() {
     slowLeader(DiskSpeed.FAST, DiskSpeed.UNKNOWN);
 
     poll(3, 100);

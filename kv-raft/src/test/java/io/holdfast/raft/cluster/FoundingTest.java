@@ -72,7 +72,7 @@ class FoundingTest {
   }
 
   @Test
-  void shouldBootstrapOnceAllFoundersKnowEachOther() {
+  void shouldBootstrapOnceAllInitialMembersKnowEachOther() {
     List<Founder> all = founders();
     talk(all.subList(0, 2));
     assertInstanceOf(Belonging.NotBegun.class, all.get(0).hear(all.get(1)));
@@ -88,7 +88,7 @@ class FoundingTest {
 
   /** Each may have ended before it heard that the others had agreed, too. */
   @Test
-  void shouldBootstrapAfterAllFoundersHaveRestarted() {
+  void shouldBootstrapAfterAllInitialMembersHaveRestarted() {
     List<Founder> all = founders();
     all.get(0).hear(all.get(1));
     all.get(0).hear(all.get(2));
@@ -105,7 +105,7 @@ class FoundingTest {
   }
 
   @Test
-  void shouldStopAFounderWhoseNameAnotherDirectoryUses() {
+  void shouldStopAnInitialMemberThatReturnsWithAWipedDirectory() {
     List<Founder> all = founders();
     talk(all);
     var wiped = new Founder(2, 7);
@@ -120,7 +120,7 @@ class FoundingTest {
   }
 
   @Test
-  void shouldNameAFounderWithADifferentMemberList() {
+  void shouldRejectAnInitialMemberWithADifferentMemberList() {
     var one = new Founder(1, 1);
     var told = new Birth.Awaited("elsewhere", 2).text();
 
@@ -133,7 +133,7 @@ class FoundingTest {
 
   /** Whatever is lost and heard late: consensus passes in one cluster only, with all in it. */
   @Test
-  void shouldNeverBootstrapTwiceWhileAFounderKeepsItsDirectory() {
+  void shouldNeverBootstrapTwiceIfOneInitialMemberKeepsItsData() {
     int begun = 0;
     for (int seed = 0; seed < 5_000; seed++) {
       var random = new Random(seed);

@@ -36,7 +36,7 @@ class PendingRemovalsTest {
   }
 
   @Test
-  void shouldWaitUntilTheNodeHasNoVote() {
+  void shouldCompleteARemovalOnlyOnceTheNodeIsNoLongerAVoter() {
     CompletableFuture<Void> gone = departures.of(LEAVING.number());
     departures.poll();
     assertFalse(gone.isDone());

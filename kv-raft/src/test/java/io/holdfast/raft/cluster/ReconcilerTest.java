@@ -30,7 +30,7 @@ class ReconcilerTest {
 
   /** Stopped by then, it would be missed: both majorities are needed to end the change. */
   @Test
-  void shouldCountAVoterWhoseRemovalThePreviousLeaderStarted() {
+  void shouldListANodeAsAVoterUntilItsRemovalCompletes() {
     book.voting(Set.of(FakeLeaderLog.SELF, OTHER, LEAVING));
     assertEquals(Set.of(FakeLeaderLog.SELF, OTHER, LEAVING), reconciler.voters());
 

@@ -62,7 +62,7 @@ class RemovalCheckTest {
   }
 
   @Test
-  void shouldCountOnlyRemainingVoters() {
+  void shouldRejectARemovalThatLeavesTooFewVoters() {
     ClusterStatus leaving =
         with(
             status(5, 2, List.of()),
@@ -74,7 +74,7 @@ class RemovalCheckTest {
 
   /** Whoever is to be replaced, and is not yet, keeps its vote for as long. */
   @Test
-  void shouldRemoveANodeThatWasToBeReplaced() {
+  void shouldAllowRemovingANodeWhoseReplacementIsStillJoining() {
     var all =
         List.of(
             node(1, Role.LEADER, true),
@@ -87,7 +87,7 @@ class RemovalCheckTest {
   }
 
   @Test
-  void shouldWaitWhileTheResultIsUnknown() {
+  void shouldReportUnavailableWithoutALeaderAMajorityOrAStableMemberList() {
     refused(UnavailableException.class, "modified concurrently", status(4, 3, List.of()), 3);
     var nobody = List.of(node(1, Role.UNKNOWN, true), node(2, Role.UNKNOWN, true));
     refused(

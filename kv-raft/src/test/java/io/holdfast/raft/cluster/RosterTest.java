@@ -45,7 +45,7 @@ class RosterTest {
   }
 
   @Test
-  void shouldKeepTheFirstFormatUnchanged() {
+  void shouldPreserveTheVersionOneTextFormat() {
     assertEquals(
         "1 4\na 1 0 h 1 0\nb 2 0 h 2 0\nc 3 0 fd00::1 3 0", THREE.text(), "old logs have it");
     assertEquals("[fd00::1]:3", THREE.require("c").address());

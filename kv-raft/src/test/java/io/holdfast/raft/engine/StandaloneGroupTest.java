@@ -65,7 +65,7 @@ class StandaloneGroupTest {
   }
 
   @Test
-  void shouldFinishReclaimingSpaceWhenCompactionFailsAndTheOwnerThrows() throws Exception {
+  void shouldRunTheReclaimCallbackEvenIfCompactionAndTheStopListenerFail() throws Exception {
     var background = Executors.newSingleThreadExecutor();
     try (var group = open(background)) {
       write(group);
@@ -158,7 +158,7 @@ class StandaloneGroupTest {
   }
 
   @Test
-  void shouldNameTheLastEntryThatASnapshotCovers() throws Exception {
+  void shouldRecordTheLastIncludedIndexAndTermInASnapshot() throws Exception {
     try (var group = open(Runnable::run)) {
       write(group);
       write(group);

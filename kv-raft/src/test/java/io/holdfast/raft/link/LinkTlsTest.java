@@ -199,7 +199,7 @@ class LinkTlsTest {
 
   /** This node's list may be an older one. */
   @Test
-  void shouldAcceptAnUnlistedNodeWithAnUnusedName() throws Exception {
+  void shouldAcceptAnUnlistedNodeOnlyIfItsCertificateHasAnUnusedName() throws Exception {
     var three = new Endpoint("node-3", 0);
     link(ONE, tls(ours, "one"));
     NettyLink impostor = link(three, tls(ours, "two"));
@@ -238,7 +238,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldUseFilesThatWereReplacedForTheNextConnection() throws Exception {
+  void shouldUseRenewedCertificateFilesForTheNextConnection() throws Exception {
     copy("one", FileTime.from(Instant.now().minusSeconds(60)));
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(folder, "node"));

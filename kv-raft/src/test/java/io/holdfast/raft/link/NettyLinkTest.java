@@ -72,7 +72,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldCarryOutRequestsInTheOrderTheyWereSent() throws Exception {
+  void shouldHandleRequestsInTheOrderTheyWereSent() throws Exception {
     int many = 2_000;
     var seen = Collections.synchronizedList(new ArrayList<Long>());
     var one = link(ONE);
@@ -94,7 +94,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldKeepQuickRequestsInOrderWithTheOthers() throws Exception {
+  void shouldPreserveTheOrderOfMixedQuickAndSlowRequests() throws Exception {
     var seen = Collections.synchronizedList(new ArrayList<Long>());
     var one = link(ONE);
     link(TWO)
@@ -167,7 +167,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldTreatAPeerAsDownWhenItsUrgentConnectionIsSilent() throws Exception {
+  void shouldFailAllRequestsToAPeerWhenItsPriorityConnectionStalls() throws Exception {
     try (var silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) silent.getLocalSocketAddress());
       var one = keep(NettyLink.open(options("cluster", ONE).stalledAfter(Duration.ofSeconds(1))));
@@ -375,7 +375,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldNameTheSuccessorOfAReplacedNode() throws IOException {
+  void shouldRejectAConnectionToAReplacedNodeAndReportItsReplacement() throws IOException {
     try (var peer = RawPeer.connect(link(new Endpoint("node-1", 3)).address())) {
       peer.write(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
 
@@ -392,7 +392,7 @@ class NettyLinkTest {
 
   @Test
   @Tag("G19")
-  void shouldRefuseAnotherVersionOfTheLink() throws IOException {
+  void shouldRejectAPeerWithAnotherProtocolVersion() throws IOException {
     assertRefused(new LinkFrame.Hello(FrameFormat.VERSION + 1, "cluster", TWO, ONE), "version 2");
   }
 

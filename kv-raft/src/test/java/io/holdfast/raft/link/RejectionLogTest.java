@@ -19,7 +19,7 @@ class RejectionLogTest {
   }
 
   @Test
-  void shouldBoundTheRememberedRejections() {
+  void shouldEvictTheOldestRejectionsWhenTooManyAreTracked() {
     for (int stranger = 0; stranger < 1_000; stranger++) {
       assertTrue(log.shouldLog("stranger " + stranger, 0));
     }

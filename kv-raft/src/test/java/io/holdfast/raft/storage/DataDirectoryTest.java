@@ -73,7 +73,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldRefuseASecondOpenerInThisProcessAndKeepTheLock() throws Exception {
+  void shouldRejectASecondOpenInTheSameProcessWithoutReleasingTheLock() throws Exception {
     try (var directory = DataDirectory.open(root, IDENTITY)) {
       for (int i = 0; i < 2; i++) {
         var error =
@@ -145,7 +145,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldIgnoreTheServersOwnFolder() throws IOException {
+  void shouldAcceptAndPreserveTheServerSubfolder() throws IOException {
     DataDirectory.open(root, IDENTITY).close();
     Path kept = DataDirectory.serverFolder(root).resolve("kept");
     Files.createDirectories(kept);
@@ -156,7 +156,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldRefuseDataWithoutIdentity() throws IOException {
+  void shouldRejectADirectoryWithDataButNoIdentityFile() throws IOException {
     DataDirectory.open(root, IDENTITY).close();
     Files.createDirectory(root.resolve("log"));
     Files.delete(root.resolve("identity"));

@@ -94,7 +94,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldReportATornTailAsHarmlessAndDiscardItOnStart() throws IOException {
+  void shouldReportAPartlyWrittenLastBatchAsHarmless() throws IOException {
     var sound = copyOfOpenNode();
     var newest = newestSegment(sound);
     var bytes = bytes(sound, newest);
@@ -118,7 +118,7 @@ class ExaminationTest {
 
   /** The same bytes missing, but with a proof that they had been durable. */
   @Test
-  void shouldReportAMissingTailThatWasKnownToBeDurable() throws IOException {
+  void shouldReportDamageWhenSyncedDataAtTheEndOfTheLogIsMissing() throws IOException {
     RealNode.fill(root);
     var sound = RealNode.files(root);
     var newest = newestSegment(sound);

@@ -98,7 +98,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldRejectAMissingSectorBeforeAMarkFrame() {
+  void shouldRejectAMissingSectorBeforeADurabilityMarker() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     int first = end(disk);
@@ -111,7 +111,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldRefuseAMissingSectorOnceTheLogWasClosed() {
+  void shouldRejectAMissingLastSectorInACleanlyClosedLog() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     int end = end(disk);
@@ -124,7 +124,7 @@ class LogDamageTest {
    * shorten it.
    */
   @Test
-  void shouldRefuseAFileCutAnywhereInTheLastThreeBatches() {
+  void shouldRejectASegmentFileTruncatedAtAnyOffsetOfItsLastBatches() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 3);
     int from = end(disk) * SECTOR;
@@ -252,7 +252,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldNotReturnRecordsOutsideTheLog() {
+  void shouldReturnNullForAnIndexOutsideTheLog() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     assertNull(log.read(0));

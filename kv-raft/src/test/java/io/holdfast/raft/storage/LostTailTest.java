@@ -24,7 +24,7 @@ class LostTailTest {
   private final SimulatedDisk disk = new SimulatedDisk();
 
   @Test
-  void shouldKeepAllRecordsOrRejectAClosedLogThatLostItsTail() {
+  void shouldNeverSilentlyLoseRecordsWhenAClosedLogIsTruncated() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 45);
     log.truncateAfter(40);
@@ -51,7 +51,7 @@ class LostTailTest {
 
   @ParameterizedTest
   @EnumSource(Fsync.class)
-  void shouldRecordThePositionOfAnIdleLogWithoutClosingIt(Fsync fsync) throws Exception {
+  void shouldDetectALostLastBatchOfAnIdleLogThatWasNeverClosed(Fsync fsync) throws Exception {
     try (var log = openMaintained(fsync)) {
       LogFixture.fill(log, 6);
 
@@ -60,7 +60,7 @@ class LostTailTest {
   }
 
   @Test
-  void shouldRecordThePositionOfABusyLogButNotForEveryWrite() throws Exception {
+  void shouldRateLimitUpdatesOfThePositionFileOfABusyLog() throws Exception {
     var versions = new AtomicInteger();
     long start = System.nanoTime();
     try (var log = openMaintained(Fsync.SYNC)) {
@@ -82,7 +82,7 @@ class LostTailTest {
   }
 
   @Test
-  void shouldOpenALogOfAnEarlierReleaseWhichHasNoPosition() {
+  void shouldOpenAnOlderLogThatHasNoPositionFile() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     log.close();
@@ -95,7 +95,7 @@ class LostTailTest {
   }
 
   @Test
-  void shouldRefuseADamagedPosition() {
+  void shouldRejectADamagedPositionFile() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     log.close();

@@ -40,7 +40,7 @@ class MixedUpFilesTest {
   }
 
   @Test
-  void shouldRefuseFilesThatAreShorterThanTheyWere() {
+  void shouldRejectTruncatedFiles() {
     for (var file : files()) {
       var sound = disk.bytes(file);
       for (int length : new int[] {0, sound.length / 2, sound.length - 1}) {

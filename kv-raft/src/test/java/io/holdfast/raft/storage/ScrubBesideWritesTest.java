@@ -42,12 +42,12 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldFindNoDamageDuringAMark() throws Exception {
+  void shouldFindNoDamageWhileADurabilityMarkerIsWritten() throws Exception {
     everywhere(node -> node.log.mark());
   }
 
   @Test
-  void shouldFindNoDamageDuringARollAndAnOversizedBatch() throws Exception {
+  void shouldFindNoDamageWhileOversizedBatchesStartNewSegments() throws Exception {
     everywhere(node -> append(node.log, 3, 9000));
   }
 
@@ -66,7 +66,7 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldFindNoDamageDuringAReset() throws Exception {
+  void shouldFindNoDamageDuringALogReset() throws Exception {
     everywhere(
         node -> {
           node.log.reset(1000);

@@ -58,7 +58,7 @@ class ScrubPassTest {
   }
 
   @Test
-  void shouldReadEveryByteOfASoundNode() {
+  void shouldReadEveryFileOfAnUndamagedNodeInFull() {
     try (var node = new Node(disk)) {
       var pass = node.scrub();
       assertEquals(files().size(), pass.files(), files().toString());
@@ -117,7 +117,7 @@ class ScrubPassTest {
   }
 
   @Test
-  void shouldStopUsingADamagedComponent() {
+  void shouldFailLogReadsAndAppendsAfterAScrubFindsDamage() {
     try (var node = new Node(disk)) {
       var newest = segments().get(segments().size() - 1);
       var bytes = disk.bytes(newest);

@@ -151,7 +151,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldWriteAMarkFrameAfterTheLastBatchWhenIdle() throws Exception {
+  void shouldWriteADurabilityMarkerAfterTheLastBatchWhenIdle() throws Exception {
     try (var log = real(LogOptions.in(StorageScope.standalone()).segmentBytes(64 << 10))) {
       log.append(LogFixture.batch(1, 1, 10));
       var file = folder.resolve(SegmentHeader.fileName(1));
@@ -164,7 +164,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldServeAnInterruptedThreadAndLeaveItInterrupted() {
+  void shouldReadAndAppendOnAnInterruptedThreadAndPreserveItsFlag() {
     try (var log = real(LogOptions.in(StorageScope.standalone()).segmentBytes(64 << 10))) {
       log.append(LogFixture.batch(1, 3, 100));
       Thread.currentThread().interrupt();

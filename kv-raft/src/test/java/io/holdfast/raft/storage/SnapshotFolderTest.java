@@ -91,7 +91,7 @@ class SnapshotFolderTest {
 
   /** The folder's next owner has a draft under the same name. */
   @Test
-  void shouldNotDeleteTheDraftOfANewerSnapshot() throws IOException {
+  void shouldPreserveANewerSnapshotDraftWhenAnAbandonedDraftCloses() throws IOException {
     var first = SnapshotFolder.open(FOLDER, scope);
     var left = first.begin(new Meta(7, 1, new byte[0]));
     first.close();

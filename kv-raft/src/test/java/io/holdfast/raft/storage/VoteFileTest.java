@@ -60,7 +60,7 @@ class VoteFileTest {
   }
 
   @Test
-  void shouldNotStartAfreshWhenTheVoteOfAMemberIsMissing() {
+  void shouldFailToOpenWhenAMembersVoteFileIsMissing() {
     VoteFile.open(FOLDER, scope).write(new Vote(3, "n2"));
     disk.lose(FILE);
     assertThrows(
@@ -92,7 +92,7 @@ class VoteFileTest {
    * durable.
    */
   @Test
-  void shouldNotTrustThePageCacheAfterAFailedSync() {
+  void shouldReturnOnlyADurableVoteWhenReopenedAfterAFailedSync() {
     for (int n = 1; n <= 2; n++) {
       var file = VoteFile.open(FOLDER, scope);
       disk.failSync(n);

@@ -57,7 +57,7 @@ class WatchedDiskTest {
   }
 
   @Test
-  void shouldForgetACallThatFails() throws IOException {
+  void shouldStopTrackingADiskCallThatFails() throws IOException {
     var file = disk.create(FILE);
     below.failing = true;
 

@@ -46,7 +46,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldSealALoneCommandAtOnce() {
+  void shouldDispatchASingleCommandImmediately() {
     batcher.lead(1);
 
     batcher.submit(put("a"));
@@ -80,7 +80,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldPutTheTickLastInItsBatch() {
+  void shouldPutTheTimeAdvanceCommandLastInItsBatch() {
     batcher.lead(1);
     batcher.submit(put("first"));
     batcher.submitLast(new Command.AdvanceTime(1));
@@ -197,7 +197,7 @@ class BatcherTest {
 
   /** Its time does not begin anew with each leader that it is given to. */
   @Test
-  void shouldRejectOverdueUnwrittenCommandsAndRequeueTheRest() {
+  void shouldRequeueOnlyUnexpiredCommandsWhenABatchIsRetried() {
     var old = batcher.submit(put("a"));
     time.advance(waitLimit.timeout().dividedBy(2));
     var young = batcher.submit(put("b"));
@@ -234,7 +234,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldFailDispatchedCommandsAsUnknownAndQueuedOnesAsUnwritten() {
+  void shouldFailSentCommandsAsIndeterminateAndQueuedOnesAsUnavailableOnStop() {
     batcher.lead(1);
     var handedOver = batcher.submit(put("a"));
     var waiting = batcher.submit(put("b"));
@@ -247,7 +247,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldGiveEachCallerAnExceptionOfItsOwn() {
+  void shouldFailEachCallerWithASeparateExceptionInstance() {
     batcher.lead(1);
     batcher.submit(put("a"));
     var second = batcher.submit(put("b"));
@@ -291,7 +291,7 @@ class BatcherTest {
 
   /** Else a node that follows would have two batches on their way, which may change places. */
   @Test
-  void shouldKeepTheSlotOfARejectedBatchForItsPriorityCommands() {
+  void shouldDelayTheNextBatchUntilPriorityCommandsOfARejectedBatchCommit() {
     batcher.lead(1);
     submit("a", "b");
     batcher.submit(renewal("lease"));

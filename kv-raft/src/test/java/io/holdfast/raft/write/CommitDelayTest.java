@@ -42,7 +42,7 @@ class CommitDelayTest {
   }
 
   @Test
-  void shouldCommitLoopingCallersTogether() {
+  void shouldRaiseThroughputByBatchingCallersThatWriteInALoop() {
     var delayed = new Log(true, COMMIT);
     var plain = new Log(false, COMMIT);
     for (Log log : List.of(delayed, plain)) {
@@ -57,7 +57,7 @@ class CommitDelayTest {
 
   /** Like a lock's hand-over: one commit answers two callers, and only one of them writes again. */
   @Test
-  void shouldCommitAPairTogetherOnASlowNetwork() {
+  void shouldBatchTwoRelatedWritesTogetherOnASlowNetwork() {
     Duration slow = Duration.ofMillis(100);
     var log = new Log(true, slow);
     log.writePairs(slow);
@@ -69,7 +69,7 @@ class CommitDelayTest {
   }
 
   @Test
-  void shouldStopWaitingForACallerThatDoesNotReturn() {
+  void shouldCommitAfterTheMaximumDelayIfNoFurtherWriteArrives() {
     Duration slow = Duration.ofMillis(100);
     var log = new Log(true, slow);
     log.write();
@@ -82,7 +82,7 @@ class CommitDelayTest {
   }
 
   @Test
-  void shouldNotDelayABacklog() {
+  void shouldNotDelayCommitsWhileFullBatchesAreQueued() {
     var log = new Log(true, COMMIT);
     int commands = 1 + 3 * BatchLimits.DEFAULT.batchCommands();
     for (int i = 0; i < commands; i++) {
@@ -95,7 +95,7 @@ class CommitDelayTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0.05, 0.3, 1, 3, 30})
-  void shouldBarelyAffectIndependentArrivals(double writesPerCommit) {
+  void shouldBarelyChangeTheLatencyOfRandomlyArrivingWrites(double writesPerCommit) {
     var delayed = new Log(true, COMMIT);
     var plain = new Log(false, COMMIT);
     var random = new Random(1);

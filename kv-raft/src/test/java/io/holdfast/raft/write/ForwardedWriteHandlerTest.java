@@ -74,7 +74,7 @@ class ForwardedWriteHandlerTest {
 
   /** A request that a broken connection delivers late. */
   @Test
-  void shouldNotProposeABatchAfterALaterOneOfTheSameNode() {
+  void shouldNotProposeABatchThatArrivesOutOfOrder() {
     ask(3, 1, 2);
     ask(3, 1, 1);
     ask(3, 2, 1);
@@ -85,7 +85,7 @@ class ForwardedWriteHandlerTest {
 
   /** A lead that was to be handed on, and was not, goes on in the same term. */
   @Test
-  void shouldProposeAgainAfterARejectionForLackOfLeadership() {
+  void shouldProposeAResentBatchAfterANotLeaderReply() {
     ask(3, 1, 1);
     batches.get(0).notLed(() -> new UnavailableException("the lead is handed on"));
     ask(3, 1, 1);
@@ -130,7 +130,7 @@ class ForwardedWriteHandlerTest {
   }
 
   @Test
-  void shouldRejectABatchForATermInWhichItIsNotLeader() {
+  void shouldReplyNotLeaderToABatchOfAnotherRaftTerm() {
     ask(2, 1, 1);
     ask(4, 1, 1);
     assertEquals(List.of(new Reply.NotLeader(), new Reply.NotLeader()), replies);

@@ -100,7 +100,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldForwardInTheLeadersTermAndCompleteWhenApplied() {
+  void shouldCompleteAForwardedWriteOnlyOnceItIsAppliedLocally() {
     var answer = submit();
 
     assertEquals(LEADER, asked.get(0).leader());
@@ -149,7 +149,7 @@ class ForwarderTest {
 
   /** The leader sees by the number that it has this one already. */
   @Test
-  void shouldResendWithTheSameNumberBeforeAnyLaterBatch() {
+  void shouldResendALostRequestUnchangedBeforeAnyLaterBatch() {
     var first = submit();
     submit();
     asked.get(0).answer().lost("the connection was closed");
@@ -165,7 +165,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldFindItsEntryWhenTheReplyIsLost() {
+  void shouldCompleteAnAppliedWriteEvenIfTheLeadersReplyIsLost() {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
 
@@ -295,7 +295,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldHoldABatchUntilTheLeaderOfItsTermIsKnown() {
+  void shouldDelayABatchUntilItsRaftTermMatchesTheLeaders() {
     forwarder.follow(LEADER, 4);
     var answer = submit();
     assertEquals(List.of(), asked);

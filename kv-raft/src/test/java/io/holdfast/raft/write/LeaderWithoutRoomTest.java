@@ -64,7 +64,7 @@ class LeaderWithoutRoomTest {
 
   /** One put among them must not cost anybody a lease. */
   @Test
-  void shouldWriteTheRenewalsOfAFollowerAndRefuseItsPuts() {
+  void shouldAcceptForwardedLeaseRenewalsButRejectForwardedPuts() {
     var first = follower.submit(renewal("lease1"));
     var put = follower.submit(put("key"));
     var second = follower.submit(renewal("lease2"));

@@ -75,7 +75,7 @@ class WriteBacklogTest {
   }
 
   @Test
-  void shouldCommitRenewalsAndReleasesInTheNextBatch() {
+  void shouldCommitLeaseRenewalsAndLockReleasesAheadOfTheBacklog() {
     burst(12);
     var renewal = new Write(renewal(Bytes.EMPTY));
     var release =
@@ -124,7 +124,7 @@ class WriteBacklogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 200, 500})
-  void shouldRefuseExcessAtOnceAndKeepTheDiskBusy(int commitMillis) {
+  void shouldRejectExcessWritesImmediatelyWithoutLosingThroughput(int commitMillis) {
     commitTime = Duration.ofMillis(commitMillis);
     offer(Duration.ofSeconds(5), new ArrayList<>());
     var small = new ArrayList<Write>();

@@ -117,7 +117,7 @@ class AgentIT {
   }
 
   @Test
-  void shouldStopCallersOfAHungAgentBeforeTheirLocksPassOn() throws Exception {
+  void shouldStopClientsOfAHungAgentBeforeTheirLocksAreGrantedToOthers() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var locks = Locks.on(node.store())) {
       var address = freeAddress();

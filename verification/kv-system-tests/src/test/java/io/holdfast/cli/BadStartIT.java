@@ -100,7 +100,7 @@ class BadStartIT {
   }
 
   @Test
-  void shouldNameADamagedFileAndServeNothing() throws Exception {
+  void shouldRefuseToStartAndReportTheDamagedFile() throws Exception {
     ServerProcess.start(directory.resolve("data"), 0).close();
     Path log = segment(directory.resolve("data"));
     try (var file = new RandomAccessFile(log.toFile(), "rw")) {

@@ -34,7 +34,7 @@ class BenchIT {
   private record Ended(int status, String out, String err) {}
 
   @Test
-  void shouldMeasureEveryWorkloadOnAServerOfItsOwn() throws Exception {
+  void shouldMeasureEveryWorkloadOnATemporaryServer() throws Exception {
     Ended ended = bench("--json", "--callers", "2", "--keys", "50", "--data", directory.toString());
 
     assertEquals(ExitCode.DONE, ended.status(), ended.err());

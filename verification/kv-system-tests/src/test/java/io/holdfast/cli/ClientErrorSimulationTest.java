@@ -143,7 +143,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldEndEveryCallAndLeaveNoLockBehind() {
+  void shouldCompleteEveryCallAndLeakNoLockAfterClientErrors() {
     simulate(
         world -> {
           Locks locks = Locks.on(world.store, world.options);
@@ -167,7 +167,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldReturnToEvenSharesOfPartitions() {
+  void shouldRebalancePartitionsEvenlyAfterClientErrors() {
     simulate(
         world -> {
           Worker victim = idleWorker(world.store, world.options, "victim");
@@ -221,7 +221,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldKeepALockOrReportItsLossAndContinueObserving() {
+  void shouldReportLockOwnershipCorrectlyAfterClientErrors() {
     simulate(
         world -> {
           Locks locks = Locks.on(world.store, world.options);
@@ -296,7 +296,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldRejoinAndContinueObservingAGroup() {
+  void shouldRestoreGroupMembershipAndObserversAfterClientErrors() {
     simulate(
         world -> {
           Group group = Leases.on(world.store, world.options).group("g");
@@ -329,7 +329,7 @@ class ClientErrorSimulationTest {
   }
 
   @Test
-  void shouldCatchUpWithTheConfiguration() {
+  void shouldDeliverTheLatestConfigurationAfterClientErrors() {
     simulate(
         world -> {
           var bucket = world.get(world.healthyStore.createBucketAsync(BucketConfig.of("c")));

@@ -26,7 +26,7 @@ class ClientFullHeapIT {
   private static final Duration LONG = Duration.ofSeconds(100);
 
   @Test
-  void shouldStopADeposedLeaderAndRecover() throws Exception {
+  void shouldStopADeposedLeadersWorkAndRecoverAfterRunningOutOfMemory() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var elections = Elections.on(node.store());
         var leases = Leases.on(node.store())) {

@@ -48,7 +48,7 @@ class ClientStartupIT {
   }
 
   @Test
-  void shouldRunEveryCommandAndLoadTheParserFromTheArchive() throws Exception {
+  void shouldLoadPicocliFromTheCdsArchive() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       url = node.url().orElseThrow();
       kv(ExitCode.DONE, "add b --history 5");

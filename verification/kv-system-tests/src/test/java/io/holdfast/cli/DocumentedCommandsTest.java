@@ -49,7 +49,7 @@ class DocumentedCommandsTest {
   private static final Pattern PLACEHOLDER = Pattern.compile("[A-Z_,…]+|\\d+");
 
   @Test
-  void shouldShowHoldfastCommandsThatExist() throws IOException {
+  void shouldDocumentOnlyHoldfastCommandsThatExist() throws IOException {
     var shown = DocumentedCommands.of(ROOT, "./holdfast");
     assertTrue(shown.size() > 12, "commands were not found: " + shown);
     var root = new CommandLine(Holdfast.class);
@@ -76,7 +76,7 @@ class DocumentedCommandsTest {
   }
 
   @Test
-  void shouldShowMavenCommandsThatThisBuildUnderstands() throws IOException {
+  void shouldDocumentOnlyMavenCommandsThatAreValidForThisBuild() throws IOException {
     var shown = new ArrayList<>(DocumentedCommands.of(ROOT, "mvn"));
     for (Shown each : DocumentedCommands.of(ROOT, "build/test")) {
       shown.add(new Shown(each.page(), each.line().replace("build/test ", "mvn -Dtest=")));

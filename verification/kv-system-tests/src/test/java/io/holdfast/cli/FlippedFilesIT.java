@@ -39,7 +39,7 @@ class FlippedFilesIT {
   @TempDir Path directory;
 
   @Test
-  void shouldRefuseToStartOrServeIntactDataAfterABitFlip() throws Exception {
+  void shouldNeverServeCorruptDataAfterABitFlip() throws Exception {
     Path data = directory.resolve("data");
     var puts = new AcknowledgedPuts(200);
     try (var server = ServerProcess.start(data, 0)) {

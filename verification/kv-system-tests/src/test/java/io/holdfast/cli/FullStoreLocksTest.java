@@ -33,14 +33,14 @@ class FullStoreLocksTest {
   @TempDir Path folder = Path.of("");
 
   @Test
-  void shouldGrantBusyLocksOnAFullNode() throws Exception {
+  void shouldGrantManyLocksInSequenceWhenADurableStoreIsFull() throws Exception {
     try (var node = HoldfastNode.builder().data(folder).quota(QUOTA).start()) {
       fillAndLock(node.store());
     }
   }
 
   @Test
-  void shouldGrantBusyLocksInAFullMemoryStore() throws Exception {
+  void shouldGrantManyLocksInSequenceWhenAnInMemoryStoreIsFull() throws Exception {
     try (var node = HoldfastNode.builder().memory().quota(QUOTA).start()) {
       fillAndLock(node.store());
     }
@@ -48,7 +48,7 @@ class FullStoreLocksTest {
 
   @Test
   @Tag("extended")
-  void shouldGrantBusyLocksInAFullCluster() throws Exception {
+  void shouldGrantManyLocksInSequenceWhenAClusterIsFull() throws Exception {
     List<InetSocketAddress> free = OwnAddress.choose().free(3);
     var peers = Map.of("n1", free.get(0), "n2", free.get(1), "n3", free.get(2));
     try (var first = start("n1", peers);

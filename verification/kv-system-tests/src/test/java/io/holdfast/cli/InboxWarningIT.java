@@ -16,7 +16,7 @@ class InboxWarningIT {
   @TempDir Path directory;
 
   @Test
-  void shouldNameTheRestrictedUsersWhoCanReadOtherInboxes() throws Exception {
+  void shouldWarnAboutRestrictedUsersWhoCanReadOtherUsersInboxes() throws Exception {
     Path config =
         Files.writeString(
             directory.resolve("holdfast.conf"),

@@ -64,7 +64,7 @@ class JsonPageTest {
   }
 
   @Test
-  void shouldPrintTheFieldsThatThePageLists() throws Exception {
+  void shouldPrintExactlyTheDocumentedJsonFieldsForEachCommand() throws Exception {
     var documented = fieldsByCommand();
     var printed = new HashMap<String, Set<String>>();
     Path data = directory.resolve("data");
@@ -290,7 +290,7 @@ class JsonPageTest {
   }
 
   @Test
-  void shouldExplainEveryFieldThatItLists() throws IOException {
+  void shouldExplainEveryDocumentedJsonField() throws IOException {
     var listed =
         fieldsByCommand().values().stream().flatMap(Set::stream).collect(Collectors.toSet());
     var explained =

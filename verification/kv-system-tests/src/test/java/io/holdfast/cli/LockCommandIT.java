@@ -56,7 +56,7 @@ class LockCommandIT {
   }
 
   @Test
-  void shouldSerialiseThreeShellsAndPrintGrowingTokens() throws Exception {
+  void shouldRunCompetingCommandsOneAtATimeWithIncreasingFencingTokens() throws Exception {
     Path log = directory.resolve("log");
     String command =
         "echo begin $HOLDFAST_FENCING_TOKEN >>"
@@ -117,7 +117,7 @@ class LockCommandIT {
 
   @Test
   @Tag("extended")
-  void shouldRefuseAtOnceAndNameTheHolderWhenTheLockIsNotFree() throws Exception {
+  void shouldFailAndReportTheHolderWhenTheLockIsHeld() throws Exception {
     Process holder = lock("busy", "--", "sh", "-c", "echo $HOLDFAST_FENCING_TOKEN; exec sleep 60");
     String token = firstLine(holder);
     String named = "holds it with fencing token " + token;

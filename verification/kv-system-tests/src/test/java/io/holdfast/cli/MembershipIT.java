@@ -225,7 +225,7 @@ class MembershipIT {
   }
 
   @Test
-  void shouldReplaceADeadNodeAndRefuseItsDirectoryFromThenOn() throws Exception {
+  void shouldReplaceAWipedNodeOnlyWithAnUnusedJoinToken() throws Exception {
     String all = String.join(",", peer("n1"), peer("n2"), peer("n3"));
     for (String name : List.of("n1", "n2", "n3")) {
       start(name, "--cluster", all, "--new-cluster");

@@ -49,7 +49,7 @@ class MetersPageTest {
   @TempDir Path directory;
 
   @Test
-  void shouldListEveryMeterAndNoOther() throws Exception {
+  void shouldDocumentExactlyTheRegisteredMeters() throws Exception {
     var listed = new TreeMap<String, String>();
     ROW.matcher(Files.readString(Path.of("../..", "docs", "observability.md")))
         .results()

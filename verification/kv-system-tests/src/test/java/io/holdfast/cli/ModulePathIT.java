@@ -50,7 +50,7 @@ class ModulePathIT {
   @TempDir Path directory;
 
   @Test
-  void shouldLockElectAndReadConfiguration() throws Exception {
+  void shouldRunLocksElectionsAndConfigurationOnTheModulePath() throws Exception {
     String modulePath;
     try (var jars = Files.list(Path.of("../..", "kv-cli", "target", "lib"))) {
       modulePath =

@@ -138,7 +138,7 @@ class NatsClientIT {
   }
 
   @Test
-  void shouldWatchTheNewestEntriesThenEveryChange() throws Exception {
+  void shouldDeliverCurrentValuesAndThenEveryChangeToAWatch() throws Exception {
     KeyValue kv = bucket("watched", 5);
     kv.put("k.1", bytes("1"));
     kv.put("k.2", bytes("2"));

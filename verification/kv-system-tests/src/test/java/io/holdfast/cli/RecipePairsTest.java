@@ -83,7 +83,7 @@ class RecipePairsTest {
 
   /** A recipe is opened on a store or bucket, or is an interface that such a type makes by name. */
   @Test
-  void shouldListEveryRecipe() {
+  void shouldCoverEveryPublicRecipeType() {
     var recipes = new HashSet<Class<?>>();
     for (var imported :
         new ClassFileImporter()
@@ -126,7 +126,7 @@ class RecipePairsTest {
   }
 
   @Test
-  void shouldRunInCustomBucketsAndReportOnlyLastingLocks() throws Exception {
+  void shouldRunEveryRecipeInACustomBucket() throws Exception {
     HoldfastNode node = open(HoldfastNode.builder().memory().listen(0).start());
     Function<Recipe, @Nullable String> bucket = recipe -> "selection-" + recipe.id();
     createSettings(node, bucket);
@@ -141,7 +141,7 @@ class RecipePairsTest {
   }
 
   @Test
-  void shouldRunAsTheGeneratedUserAndShowItsLastingLocks() throws Exception {
+  void shouldRunEveryRecipeAsTheGeneratedApplicationUser() throws Exception {
     run(0, "cluster", "init", "--dir", directory.toString(), "--app", "orders", "127.0.0.1");
     var login = new Properties();
     try (var file = Files.newBufferedReader(directory.resolve("orders.properties"))) {
@@ -171,7 +171,7 @@ class RecipePairsTest {
   @Test
   @Tag("G46")
   @Tag("extended")
-  void shouldContinueAfterARestoreOnceTheOldHoldersHaveStopped() throws Exception {
+  void shouldStartEveryRecipeAfterARestoreOnlyOnceItsOldHolderHasStopped() throws Exception {
     options = options.leaseTtl(Duration.ofSeconds(20)); // More than the least delay.
     Function<Recipe, @Nullable String> bucket =
         recipe -> recipe == Recipe.LEASE ? "short-leases" : defaultBucket(recipe);

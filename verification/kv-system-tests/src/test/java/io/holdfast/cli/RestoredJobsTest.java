@@ -36,7 +36,7 @@ class RestoredJobsTest {
   @TempDir Path folder = Path.of("");
 
   @Test
-  void shouldContinueFromTheSavedRunsWithAHigherToken() throws Exception {
+  void shouldContinueTheRunHistoryWithAHigherFencingTokenAfterARestore() throws Exception {
     InetSocketAddress address = OwnAddress.choose().free(1).get(0);
     Path backup = folder.resolve("backup");
     HoldfastNode old = start("old", address);

@@ -202,7 +202,7 @@ class RunbookIT {
   }
 
   @Test
-  void shouldSurviveLateNamesALostNodeAndALostQuorumWithOneCommandLine() throws Exception {
+  void shouldRecoverFromDnsNodeAndQuorumFailuresWithTheSameStartCommand() throws Exception {
     register(List.of(1, 2));
     var late =
         new FutureTask<>(
@@ -296,7 +296,7 @@ class RunbookIT {
   @Tag("soak")
   @ParameterizedTest
   @ValueSource(ints = {100, 10_000, 1_048_000})
-  void shouldRefuseGrowthWhenFullAndRestart(int valueBytes) throws Exception {
+  void shouldRestartAFullClusterWithItsDataAndStillGrantLocks(int valueBytes) throws Exception {
     startAll();
     try (var store = connect(1)) {
       Bucket bucket = store.createBucket(BucketConfig.of("B"));

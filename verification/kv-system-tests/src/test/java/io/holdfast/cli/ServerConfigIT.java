@@ -267,7 +267,7 @@ class ServerConfigIT {
   }
 
   @Test
-  void shouldExitWithTwoForAnInvalidFileAndSevenForAnUnreadableOne() throws Exception {
+  void shouldExitWithDistinctCodesForInvalidAndMissingConfigFiles() throws Exception {
     Ended wrong = server(config("\nprot: 1\n"));
     assertEquals(ExitCode.USAGE, wrong.status(), wrong.errors());
     assertTrue(wrong.errors().contains("h.conf:2: 'prot' is unknown"), wrong.errors());

@@ -32,7 +32,7 @@ class ServerLogIT {
   @TempDir Path directory;
 
   @Test
-  void shouldLogStartsRecoverySnapshotsAndStops() throws Exception {
+  void shouldLogEachStartupSnapshotAndShutdown() throws Exception {
     Path data = directory.resolve("data");
     Path log = directory.resolve("data.err");
 

@@ -32,7 +32,7 @@ class TroublesPageTest {
   TroublesPageTest() throws IOException {}
 
   @Test
-  void shouldNameTestsThatExist() throws IOException {
+  void shouldReferenceOnlyTestsThatExist() throws IOException {
     var tests = tests();
     int rows = 0;
     for (String line : lines) {

@@ -56,7 +56,7 @@ class DataUpgradeIT {
 
   @ParameterizedTest(name = "{0}, {1} node(s)")
   @MethodSource("deployments")
-  void shouldOpenReleasedData(Build release, int nodes) throws Exception {
+  void shouldOpenDataWrittenByAnEarlierRelease(Build release, int nodes) throws Exception {
     boolean consumers = !release.isFirstRelease();
     try (var servers = new Servers(directory, nodes)) {
       servers.start(release);
@@ -115,7 +115,7 @@ class DataUpgradeIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releasesWithBackups")
-  void shouldRestoreAReleasedBackup(Build release) throws Exception {
+  void shouldRestoreABackupMadeByAnEarlierRelease(Build release) throws Exception {
     String backup = directory.resolve("backup").toString();
     Path log = directory.resolve("commands.log");
     List<String> written;

@@ -34,7 +34,8 @@ class RestoreUpgradeIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releasesWithLeases")
-  void shouldDelayOnlyTheLeasesBucketAndOnlyOnNodesThatEnforceIt(Build release) throws Exception {
+  void shouldDelayOnlyTheLeasesBucketAfterARestoreAndRejectOlderNodes(Build release)
+      throws Exception {
     try (var servers = restore(release, Build.CURRENT)) {
       var refusal = assertThrows(AssertionError.class, () -> servers.start(release));
       assertTrue(
@@ -57,7 +58,7 @@ class RestoreUpgradeIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releasesWithLeases")
-  void shouldLetAReleasedNodeOpenARestoreWithOneDelay(Build release) throws Exception {
+  void shouldLetAnEarlierReleaseOpenARestoreWithoutPerBucketDelays(Build release) throws Exception {
     try (var servers = restore(release, Build.CURRENT, "--lock-delay=0s")) {
       servers.start(release);
 

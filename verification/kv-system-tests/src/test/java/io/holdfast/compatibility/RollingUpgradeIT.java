@@ -23,7 +23,7 @@ class RollingUpgradeIT {
 
   @ParameterizedTest(name = "from {0}")
   @FieldSource("io.holdfast.compatibility.Build#RELEASES")
-  void shouldKeepLocksSafeAndLive(Build release) throws Exception {
+  void shouldKeepGrantingExclusiveLocksDuringARollingUpgrade(Build release) throws Exception {
     try (var servers = new Servers(directory, 3);
         var traffic = new LockTraffic(servers)) {
       servers.start(release);

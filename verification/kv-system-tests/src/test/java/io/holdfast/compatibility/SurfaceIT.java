@@ -19,7 +19,7 @@ class SurfaceIT {
   @TempDir Path directory;
 
   @Test
-  void shouldKeepEveryRecordedName() throws Exception {
+  void shouldPreserveEveryPublicNameOfEarlierReleases() throws Exception {
     Path found = directory.resolve("surface.txt");
     Path log = directory.resolve("surface.log");
     Process probe =

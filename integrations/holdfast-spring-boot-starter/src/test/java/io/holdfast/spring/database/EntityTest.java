@@ -85,7 +85,7 @@ class EntityTest {
   }
 
   @Test
-  void shouldRefuseAStaleEntityThatAQueryFlushes() {
+  void shouldRejectAStaleEntityWhenAQueryTriggersAFlush() {
     Account loaded = account();
     depositElsewhere();
     Runnable work =
@@ -155,7 +155,7 @@ class EntityTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"city = 'Graz'", "fee = 0.01", "parent = id"})
-  void shouldRefuseToOverwriteAnyNewerColumn(String change) {
+  void shouldRejectAnEntityUpdateIfAnyColumnChangedSinceLoading(String change) {
     Bank.SQL.update("UPDATE account SET fee = 0 WHERE id = ?", name);
     Account loaded = account();
     Bank.SQL.update("UPDATE account SET " + change + " WHERE id = ?", name);
@@ -166,7 +166,7 @@ class EntityTest {
   }
 
   @Test
-  void shouldRefuseAStaleEntityInALaterCallUnderTheSameHold() {
+  void shouldRejectAStaleEntityInASecondFencedCallOfOneTransaction() {
     Account loaded = account();
     depositElsewhere();
     Runnable caller =
@@ -208,7 +208,7 @@ class EntityTest {
   }
 
   @Test
-  void shouldReportACommitThatPrecededTheLoss() throws Exception {
+  void shouldReportTheOutcomeAsCommittedIfTheLockIsLostJustAfterTheCommit() throws Exception {
     Runnable work =
         () -> {
           Hold hold = CurrentToken.hold();

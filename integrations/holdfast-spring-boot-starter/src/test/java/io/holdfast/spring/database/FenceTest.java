@@ -53,7 +53,7 @@ class FenceTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldFenceNewNamesIndependently(Access access) {
+  void shouldNotBlockConcurrentTransactionsThatFenceDifferentNewLocks(Access access) {
     int callers = 8;
     for (int round = 0; round < 5; round++) {
       String prefix = "order:" + access + round;
@@ -77,7 +77,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldInsertNeighbouringRowsIndependently() throws SQLException {
+  void shouldNotBlockConcurrentInsertsOfAdjacentFenceRows() throws SQLException {
     var rows = new JdbcFence("holdfast_fence", "resource", "fence");
     try (Connection first = transaction();
         Connection second = transaction()) {
@@ -94,7 +94,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldKeepSimilarNamesApart() throws SQLException {
+  void shouldDistinguishLockNamesThatDifferInCaseAccentsOrSpaces() throws SQLException {
     try (Connection connection = transaction()) {
       FenceTable.admit(connection, "rene", new FencingToken(1, 2));
       for (String name : List.of("Rene", "ren\u00e9", "rene ")) {
@@ -137,7 +137,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldRunAFencedMethodInANewTransactionWithinAnother() {
+  void shouldAllowANestedNewTransactionToFenceTheSameLock() {
     Bank.open("audit");
     METHODS.fencedTransaction(
         "audit",
@@ -146,7 +146,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldNotRefuseAnUnfencedAtomicUpdateInAnOldTransaction() {
+  void shouldAllowAnUnfencedAtomicUpdateInATransactionOlderThanTheLock() {
     Bank.open("atomic");
     Runnable add =
         () ->
@@ -165,7 +165,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldRunTheStagesOfOneTransactionOneAtATime() {
+  void shouldRunAsyncLockedCallsInOneTransactionOneAtATime() {
     Bank.open("stages");
     Mono<Void> increment =
         Access.JDBC
@@ -183,7 +183,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldSeeCurrentDataUnderASecondLock() {
+  void shouldReadCurrentDataUnderANestedSecondLock() {
     Bank.open("to");
     METHODS.fencedTransaction(
         "from",
@@ -195,7 +195,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldFenceATransactionForTheApplicationsOwnHold() throws Exception {
+  void shouldFenceATransactionWithAManuallyAcquiredLock() throws Exception {
     Bank.open("own");
     Hold hold = Bank.LOCKS.mutex("own").acquire(Duration.ofMinutes(1));
     assertThrows(IllegalStateException.class, () -> CurrentTransaction.fence(hold));

@@ -25,7 +25,7 @@ class ReactiveTest {
   }
 
   @Test
-  void shouldHaveTheTokenOnAnyThreadAndShareItWithNestedCalls() {
+  void shouldPropagateTheFencingTokenAcrossThreadsAndNestedCalls() {
     var later = Mono.delay(Duration.ofMillis(1)).then(ReactiveLocks.token());
     var tokens = REACTIVE.locked("token", later.zipWith(REACTIVE.locked("token", later))).block();
 
@@ -51,7 +51,7 @@ class ReactiveTest {
   }
 
   @Test
-  void shouldReleaseIfTheCallerLeavesWhileItsTransactionIsSuspended() throws Exception {
+  void shouldReleaseTheLockIfTheSubscriberCancelsASuspendedTransaction() throws Exception {
     Bank.open("suspended");
     var waiting = new CompletableFuture<Void>();
     Mono<Void> audit =
@@ -67,7 +67,7 @@ class ReactiveTest {
   }
 
   @Test
-  void shouldRollBackAndReleaseIfTheCallerLeaves() throws Exception {
+  void shouldRollBackAndReleaseTheLockIfTheSubscriberCancels() throws Exception {
     Bank.open("left");
     var written = new CompletableFuture<Void>();
     Mono<Void> work =

@@ -37,7 +37,7 @@ class ClientThreadsTest {
   }
 
   @Test
-  void shouldEndThreadsWhenAClientFailsToOpen() throws Exception {
+  void shouldLeakNoThreadsWhenAClientFailsToOpen() throws Exception {
     List<Executable> rejected =
         List.of(
             () -> Locks.on(store, options -> options.leaseTtl(Duration.ZERO)),
@@ -52,7 +52,7 @@ class ClientThreadsTest {
   }
 
   @Test
-  void shouldEndThreadsWhenAClientCloses() throws Exception {
+  void shouldLeakNoThreadsAfterAClientCloses() throws Exception {
     try (var locks = Locks.on(store)) {
       Eventually.within(BOUND, locks.mutex("a").acquireAsync(BOUND)).close();
     }

@@ -25,7 +25,7 @@ class EndedWatchTest {
   private final KeyValueStore store = InMemoryStore.open(time);
 
   @Test
-  void shouldWarnWhenTheBucketOfALambdaIsDeleted() {
+  void shouldWarnWhenABucketWatchedByALambdaListenerIsDeleted() {
     watchWithLambda();
     try (var log = new LogText()) {
       get(store.deleteBucketAsync("orders"));
@@ -48,7 +48,7 @@ class EndedWatchTest {
   }
 
   @Test
-  void shouldWarnOnceWhenAnObservationCannotContinue() {
+  void shouldWarnOnceWhenTheStoreClosesWhileALockIsObserved() {
     Locks.on(store, LocksOptions.on(time))
         .observe(
             "a",

@@ -30,7 +30,7 @@ class StopContractTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> shouldLeaveNothingInAnEmbeddedStore() {
+  Stream<DynamicTest> shouldLeaveNoKeysInAnEmbeddedStoreAfterAnyKindOfStop() {
     var store = InMemoryStore.open();
     // Closing an embedded store leaves no store to check.
     return all(
@@ -41,7 +41,7 @@ class StopContractTest {
 
   @TestFactory
   @Tag("extended")
-  Stream<DynamicTest> shouldLeaveNothingInARemoteStore() throws Exception {
+  Stream<DynamicTest> shouldLeaveNoKeysInARemoteStoreAfterAnyKindOfStop() throws Exception {
     var node = HoldfastNode.builder().memory().listen(0).start();
     var options = RemoteOptions.to(node.url().orElseThrow()).build();
     KeyValueStore shared = RemoteStore.connect(options);

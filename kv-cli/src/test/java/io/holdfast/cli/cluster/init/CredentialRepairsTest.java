@@ -57,7 +57,7 @@ class CredentialRepairsTest {
 
   @Test
   @Repairs(Kind.CERTIFICATE_EXPIRED)
-  void shouldReportAnExpiredCaAndRenewItForTheSameKey() throws Exception {
+  void shouldReportAnExpiredCaCertificateAndSuggestAWorkingRenewal() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ofDays(3651));
     String expired = cluster.read("ca.pem");
     cluster.run(0, "cluster renew --dir DIR");
@@ -160,7 +160,7 @@ class CredentialRepairsTest {
 
   @Test
   @Repairs(Kind.PREVIOUS_PASSWORD)
-  void shouldKeepAndReportALockHolderUntilItUsesTheNewPassword() throws Exception {
+  void shouldReportButNotDisconnectAClientThatUsesThePreviousPassword() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String previous = cluster.password("orders");
     var meters = new SimpleMeterRegistry();

@@ -29,7 +29,7 @@ class DirectoryCommandsTest {
   @TempDir Path directory;
 
   @Test
-  void shouldRenewOnlyTheNodeCertificatesAndKeepTheirNamesAndPermissions() throws Exception {
+  void shouldRenewOnlyNodeCertificatesPreservingHostNamesAndFileModes() throws Exception {
     var cluster = GeneratedCluster.write(directory, 2, Duration.ofDays(400));
     Path file = directory.resolve("n2/node.pem");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
@@ -49,7 +49,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldGiveAnApplicationItsOwnBucketsAndKeepManualEdits() throws Exception {
+  void shouldRestrictAnAddedApplicationToItsOwnBuckets() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String edits = "users [ # { user: billing }\n{ user: ops, password: \"a#b\", monitor: true }\n";
     cluster.write("n1/users.conf", cluster.read("n1/users.conf").replace("users [\n", edits));
@@ -77,7 +77,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldWriteANodeThatPassesTheCheck() throws Exception {
+  void shouldGenerateAValidConfigurationForAnAddedNode() throws Exception {
     var cluster = GeneratedCluster.write(directory, 3, Duration.ZERO);
     cluster.run(0, "cluster add-app --dir DIR billing");
     Map<String, String> before = contents();
@@ -91,7 +91,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldListenOnAllAddressesIfTheHostIsAName() throws Exception {
+  void shouldListenOnAllAddressesIfTheHostIsADnsName() throws Exception {
     var cluster = new GeneratedCluster(directory, "127.0.0.1");
     cluster.run(0, "cluster init --dir DIR kv1 192.0.2.2");
 
@@ -156,7 +156,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldKeepThePreviousPasswordWhenFinishFollowsAnInterruptedChange() throws Exception {
+  void shouldNotRevokeTheOldPasswordWhenResumingAnInterruptedPasswordChange() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     Path obstacle = Files.createDirectories(directory.resolve(".orders.env.draft/obstacle"));
     cluster.run(7, "cluster password --dir DIR orders");
@@ -170,7 +170,7 @@ class DirectoryCommandsTest {
   }
 
   @Test
-  void shouldMaintainAKubernetesSecret() throws Exception {
+  void shouldUpdateTheKubernetesSecretFilesWhenCredentialsChange() throws Exception {
     var cluster = new GeneratedCluster(directory, "127.0.0.1");
     cluster.run(0, "cluster init --dir DIR --kubernetes shop");
     Map<String, String> before = contents();

@@ -32,7 +32,7 @@ class SecretKeysTest {
         "headers[Authorization]",
         "api.tokens"
       })
-  void shouldTreatTheKeyAsSecret(String key) {
+  void shouldTreatCredentialKeyNamesAsSecret(String key) {
     assertTrue(SecretKeys.isSecret(key));
   }
 
@@ -51,7 +51,7 @@ class SecretKeysTest {
         "password.min-length",
         "oauth.token-uri"
       })
-  void shouldNotTreatTheKeyAsSecret(String key) {
+  void shouldNotTreatKeyNamesThatOnlyResembleCredentialsAsSecret(String key) {
     assertFalse(SecretKeys.isSecret(key));
   }
 
@@ -88,7 +88,7 @@ class SecretKeysTest {
         "duplicate key: 7",
         "max_tokens=512 is too small"
       })
-  void shouldKeepAHarmlessMessage(String message) {
+  void shouldNotMaskAMessageWithoutSecrets(String message) {
     assertFalse(SecretKeys.containsSecret(message));
     assertEquals(message, SecretKeys.mask(message));
   }

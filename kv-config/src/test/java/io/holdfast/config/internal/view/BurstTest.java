@@ -30,12 +30,12 @@ class BurstTest {
   }
 
   @Test
-  void shouldGiveAQuickListenerEveryEvent() {
+  void shouldDeliverEveryEventToAFastListener() {
     assertEquals(List.of(1, 2, 3, 4), deliver(4, Duration.ZERO));
   }
 
   @Test
-  void shouldSkipToTheLatestAfterASlowCall() {
+  void shouldDeliverOnlyTheLatestEventAfterASlowListenerCall() {
     assertEquals(List.of(1, 100), deliver(100, Duration.ofMillis(200)));
   }
 

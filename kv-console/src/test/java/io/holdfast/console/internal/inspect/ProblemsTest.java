@@ -55,7 +55,8 @@ class ProblemsTest {
     "semaphore.x.held.1:a semaphore.x.held.2:c lock.y:b queue.y.s.3:a semaphore.x.queue.4:b, 0",
     "semaphore.x.held.1:a semaphore.x.held.2:b semaphore.x.queue.3:a semaphore.x.queue.4:b, 1"
   })
-  void shouldFindExactlyTheDeadlocks(String steps, int deadlocks) throws Exception {
+  void shouldDetectEveryDeadlockWithoutFalsePositives(String steps, int deadlocks)
+      throws Exception {
     plant("locks", steps);
     assertEquals(deadlocks, kinds(Duration.ZERO).stream().filter(Kind.DEADLOCK::equals).count());
   }
@@ -76,7 +77,7 @@ class ProblemsTest {
   }
 
   @Test
-  void shouldBoundEachKindAndQuoteNames() throws Exception {
+  void shouldLimitListedProblemsPerKindAndShellQuoteLockNames() throws Exception {
     var held = locks.mutex("a'; reboot").acquire(Duration.ofMinutes(1));
     for (int i = 0; i < Problems.MAX_LISTED + 2; i++) {
       plant("locks", "lock.x" + i + ":a");
@@ -121,8 +122,8 @@ class ProblemsTest {
     "85, 256, holdfast quota, largest buckets: 'data'",
     "10, 0, holdfast quota, if every node has a heap of 84 MiB"
   })
-  void shouldSuggestAtMostAThirdOfTheHeap(long usedMib, long heapMib, String command, String remedy)
-      throws Exception {
+  void shouldSuggestAQuotaOfAtMostAThirdOfTheHeap(
+      long usedMib, long heapMib, String command, String remedy) throws Exception {
     store.createBucket(BucketConfig.of("cache"));
     store.createBucket(BucketConfig.of("data")).put("key", "value");
     var problems = new Problems();
@@ -136,7 +137,7 @@ class ProblemsTest {
   }
 
   @Test
-  void shouldNameASlowDisk() {
+  void shouldReportANodeWithASlowDisk() {
     var problems = new Problems();
     var node = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "", true, true);
 

@@ -62,7 +62,7 @@ class AssignmentTest {
   }
 
   @Test
-  void shouldMoveSixteenOfSixtyFourToAFourthMember() {
+  void shouldMoveOnlyAQuarterOfThePartitionsWhenAFourthMemberJoins() {
     var all = partitions(64);
     var three = Assignment.of(all, allKnow(all, 3), Map.of());
 
@@ -73,7 +73,7 @@ class AssignmentTest {
   }
 
   @Test
-  void shouldGiveEvenSharesWithTheFewestMovesFromAnyStart() {
+  void shouldBalancePartitionsWithTheFewestMovesFromAnyAssignment() {
     for (int seed = 0; seed < 2000; seed++) {
       var random = new SplittableRandom(seed);
       var all = partitions(random.nextInt(60));
@@ -101,7 +101,7 @@ class AssignmentTest {
   }
 
   @Test
-  void shouldBeAsEvenAsAnExhaustiveSearchWhenMembersKnowDifferentPartitions() {
+  void shouldBalanceOptimallyWhenMembersDeclareDifferentPartitions() {
     for (int seed = 0; seed < 1500; seed++) {
       var random = new SplittableRandom(seed);
       var all = partitions(random.nextInt(1, 9));

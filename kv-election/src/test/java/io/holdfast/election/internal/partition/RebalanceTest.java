@@ -104,7 +104,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldAssignOnceToWorkersThatStartTogether() {
+  void shouldAssignEachPartitionOnlyOnceWhenWorkersStartTogether() {
     for (String id : List.of("a", "b", "c", "d", "e")) {
       start(id);
       pass(SECOND);
@@ -127,7 +127,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldHandOverWithinASecondWhicheverWorkerStops() {
+  void shouldReassignPartitionsWithinASecondAfterAWorkerStops() {
     startThree(Duration.ZERO);
 
     for (var expected : List.of(List.of(32, 32), List.of(64))) {
@@ -173,7 +173,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldMoveNothingInARollingRestartOfNamedWorkers() {
+  void shouldMoveNoPartitionsInARollingRestartOfWorkersWithStableIds() {
     Duration delay = Duration.ofSeconds(30);
     startThree(delay);
 
@@ -192,7 +192,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldReturnItsShareToANamedWorkerThatRestartsBeforeItsLeaseExpires() {
+  void shouldReturnPartitionsToACrashedWorkerThatRestartsWithTheSameId() {
     startThree(TTL);
     var before = workers.get(1).worker.owned();
 
@@ -205,7 +205,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldExpireAReservationOnTimeWhenThePlannerChanges() {
+  void shouldReassignAStoppedWorkersPartitionsOnTimeWhileOthersRestart() {
     Duration delay = Duration.ofSeconds(30);
     startThree(delay);
     stop(workers.get(2));
@@ -222,7 +222,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldAssignOnceAfterAllWorkersWereReplaced() {
+  void shouldAssignEachPartitionOnlyOnceAfterAllWorkersAreReplaced() {
     startThree(Duration.ZERO);
     List.copyOf(workers).forEach(this::kill);
     pass(TTL.multipliedBy(2));
@@ -241,7 +241,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldGiveAWorkerOnlyPartitionsThatItKnows() {
+  void shouldAssignAWorkerOnlyThePartitionsThatItDeclares() {
     var old = start("old", Duration.ZERO, tenants(4));
     var current = start("new", Duration.ZERO, tenants(20));
     pass(TTL);
@@ -264,7 +264,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldStopAPartitionOnceNoWorkerKnowsIt() {
+  void shouldStopAPartitionOnlyAfterEveryWorkerRemovesIt() {
     startThree(Duration.ZERO);
     String tenant = workers.get(0).worker.owned().iterator().next();
 
@@ -300,7 +300,7 @@ class RebalanceTest {
   }
 
   @Test
-  void shouldRecoverFromADeletedBucketAndADamagedShare() {
+  void shouldRecoverFromADeletedBucketAndACorruptAssignment() {
     startThree(Duration.ZERO);
 
     get(operator.deleteBucketAsync(Partitions.BUCKET));

@@ -26,7 +26,7 @@ class LockKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a.b", "*", ">", " ", "=", "=41", "A", "ключ", "a\r\nb", "\u0000", "🔒"})
-  void shouldEncodeANameAsOneReversibleKeyToken(String name) {
+  void shouldEncodeALockNameReversiblyAsOneKeySegment(String name) {
     String key = Names.checkKey(LockKeys.of(name).lock());
 
     assertEquals(2, key.split("\\.").length);

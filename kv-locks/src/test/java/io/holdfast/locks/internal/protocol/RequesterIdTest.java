@@ -23,7 +23,7 @@ class RequesterIdTest {
 
   /** Threads have the same numbers in every process. */
   @Test
-  void shouldDifferFromTheSameThreadIdInAnotherProcess() {
+  void shouldDistinguishEqualThreadIdsInDifferentProcesses() {
     var askers = new HashSet<RequesterId>();
     for (int process = 0; process < 100; process++) {
       long drawn = random.nextLong();

@@ -59,7 +59,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldNotBeShortenedByAnOlderConfirmation() {
+  void shouldNotShortenTheLeaseWhenAnOlderRenewalIsConfirmedLate() {
     pass(10);
     var older = Timestamp.now(time.clock());
     pass(10);
@@ -71,7 +71,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldEndOnceAndKeepTheFirstReason() {
+  void shouldPreserveTheFirstLossReasonWhenTheLeaseIsEndedTwice() {
     assertTrue(term.end(new LossReason.Forced()));
     assertFalse(term.end(new LossReason.Closed()));
     pass(200);
@@ -82,7 +82,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldSubtractAJumpOfTheWallClockUntilARenewalIsConfirmed() {
+  void shouldShortenTheLeaseUntilRenewalAfterAWallClockJump() {
     Duration left = term.remaining();
     time.setWallTime(time.clock().wallTime().plusMillis(5));
     assertEquals(

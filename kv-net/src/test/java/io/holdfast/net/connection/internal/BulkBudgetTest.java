@@ -36,7 +36,7 @@ class BulkBudgetTest {
   }
 
   @Test
-  void shouldRefuseOnlyTheGreedyConnection() {
+  void shouldRejectOnlyTheConnectionWithTooManyPendingListings() {
     var greedy = Stream.generate(() -> list("greedy")).limit(1_026).toList();
 
     assertEquals(2, unread.size());

@@ -17,7 +17,7 @@ class DescriptorBudgetTest {
 
   @ParameterizedTest
   @CsvSource({"1024, 750", "24, 1", "5144, 4096", "1048576, 4096", "unlimited, 4096"})
-  void shouldLeaveDescriptorsForTheStore(String limit, int expected) throws IOException {
+  void shouldReserveFileDescriptorsForTheStore(String limit, int expected) throws IOException {
     Files.writeString(
         process.resolve("limits"),
         "Max processes    100    100    processes\nMax open files    "

@@ -19,7 +19,7 @@ class PauseDetectorTest {
   }
 
   @Test
-  void shouldRejectOnlyInputThatMayHaveWaitedDuringALongPause() {
+  void shouldTreatInputAsStaleOnlyRightAfterALongProcessPause() {
     now += TimeUnit.SECONDS.toNanos(30);
 
     assertTrue(detector.isStale(opened));

@@ -36,7 +36,7 @@ class BackupSessionsTest {
   }
 
   @Test
-  void shouldSendTheStateAtTheStartAndRepeatALostChunk() throws Exception {
+  void shouldServeAPointInTimeBackupInRetryableChunks() throws Exception {
     Bucket bucket = store.createBucket(BucketConfig.of("B"));
     bucket.put("k", "v".repeat(1000));
     var expected = new ByteArrayOutputStream();
@@ -60,7 +60,7 @@ class BackupSessionsTest {
   }
 
   @Test
-  void shouldLimitBackupsAndEndAbandonedOnes() throws Exception {
+  void shouldLimitConcurrentBackupsAndExpireAbandonedOnes() throws Exception {
     var workers = new ArrayList<Runnable>();
     var sessions = new BackupSessions(store, workers::add, 200, Duration.ofMillis(1));
     String id = JsonFields.parse(Waiting.on(sessions.start())).text("id");

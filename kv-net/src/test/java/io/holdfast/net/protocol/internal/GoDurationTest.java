@@ -36,7 +36,7 @@ class GoDurationTest {
 
   @ParameterizedTest
   @CsvSource({"5,5s", "60,1m0s", "90,1m30s", "3600,1h0m0s", "3661,1h1m1s"})
-  void shouldPrintAsGoDoes(long seconds, String text) {
+  void shouldFormatDurationsInGoSyntax(long seconds, String text) {
     assertEquals(text, GoDuration.format(Duration.ofSeconds(seconds)));
   }
 

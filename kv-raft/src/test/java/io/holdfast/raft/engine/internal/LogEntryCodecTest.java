@@ -49,7 +49,7 @@ class LogEntryCodecTest {
   }
 
   @Test
-  void shouldCarryABatchByteForByte() {
+  void shouldRoundTripTheDataOfAnEntryByteForByte() {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
     entry.setId(new LogId(9, 2));
     ByteBuffer inner = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2).slice();

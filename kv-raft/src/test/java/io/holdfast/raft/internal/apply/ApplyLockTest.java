@@ -24,7 +24,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldReadAfterTheEntryThatIsBeingApplied() throws InterruptedException {
+  void shouldDelayAReadUntilTheCurrentEntryIsApplied() throws InterruptedException {
     var applying = new CountDownLatch(1);
     var goOn = new CountDownLatch(1);
     var order = new ArrayList<String>();
@@ -51,7 +51,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldNotReadDuringAnEntryEvenOnTheApplyThread() {
+  void shouldDelayAReadFromTheApplyThreadUntilTheEntryIsApplied() {
     var order = new ArrayList<String>();
 
     turn.apply(
@@ -83,7 +83,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldCompleteReadsQueuedDuringAStepThatThrows() {
+  void shouldCompleteQueuedReadsWhenApplyingAnEntryThrows() {
     var asked = new ArrayList<CompletableFuture<String>>();
 
     assertThrows(

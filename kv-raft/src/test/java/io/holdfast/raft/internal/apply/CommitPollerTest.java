@@ -27,7 +27,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldLearnOfEachCommitWithOneRequestAtATime() {
+  void shouldReportEachCommitWithOnlyOnePollInFlight() {
     follower.received(new LogPosition(2, 5));
     follower.received(new LogPosition(2, 6));
     leader.committed(new LogPosition(2, 4));
@@ -50,7 +50,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldPollOnlyWhenNeeded() {
+  void shouldSendNoPollUntilACommitNotificationIsNeeded() {
     needed = false;
     follower.received(new LogPosition(2, 6));
     assertEquals(0, requests.size());
@@ -69,7 +69,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldPollAnOlderReleaseOncePerTerm() {
+  void shouldPollALeaderOfAnOlderReleaseOnlyOncePerRaftTerm() {
     follower.received(new LogPosition(2, 5));
     requests.get(0).answered(new byte[] {1, 2, 0});
     follower.received(new LogPosition(2, 6));
@@ -81,7 +81,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldContinueAfterLostRequestsAndBoundThemOnTheLeader() {
+  void shouldRetryLostPollsAndLimitHowManyTheLeaderRetains() {
     for (int i = 0; i < 1000; i++) {
       follower.received(new LogPosition(2, i + 1));
       requests.get(i).lost("timed out");

@@ -24,7 +24,7 @@ class StateCheckpointsTest {
   }
 
   @Test
-  void shouldHashALaterStateWhenOneCouldNotBeHashed() {
+  void shouldHashTheNextCheckpointAfterHashingFails() {
     var checkpoints = new StateCheckpoints(this::run);
     refuses = true;
     checkpoints.applied(checkpoint(0), checkpoint(1), state::capture);

@@ -171,7 +171,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldHashAtTheSameEntriesAtAnyApplyRate() {
+  void shouldHashTheStateAtTheSameLogIndexOnEveryNode() {
     for (Node each : nodes.values()) {
       each.apply(Duration.ofSeconds(1), new Command.CreateBucket(BucketConfig.of("B")));
       for (int second = 5; second < 100; second += 7) {

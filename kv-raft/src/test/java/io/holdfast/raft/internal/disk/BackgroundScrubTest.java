@@ -84,30 +84,30 @@ class BackgroundScrubTest {
 
   @Test
   void shouldStopTheStoreWhenALogSegmentIsDamaged() throws Exception {
-    shouldStopAfterDamageTo("log", 512 + 100);
+    assertStopsAfterDamageTo("log", 512 + 100);
   }
 
   @Test
   void shouldStopTheStoreWhenTheUnusedEndOfTheLogIsDamaged() throws Exception {
-    shouldStopAfterDamageTo("log", (16 << 20) - 1);
+    assertStopsAfterDamageTo("log", (16 << 20) - 1);
   }
 
   @Test
   void shouldStopTheStoreWhenTheVoteIsDamaged() throws Exception {
-    shouldStopAfterDamageTo("vote", 30);
+    assertStopsAfterDamageTo("vote", 30);
   }
 
   @Test
   void shouldStopTheStoreWhenASnapshotIsDamaged() throws Exception {
-    shouldStopAfterDamageTo("snapshots", 90);
+    assertStopsAfterDamageTo("snapshots", 90);
   }
 
   @Test
   void shouldStopTheStoreWhenTheIdentityIsDamaged() throws Exception {
-    shouldStopAfterDamageTo("identity", 30);
+    assertStopsAfterDamageTo("identity", 30);
   }
 
-  private void shouldStopAfterDamageTo(String part, int offset) throws Exception {
+  private void assertStopsAfterDamageTo(String part, int offset) throws Exception {
     try (var store = open()) {
       Bucket bucket = store.createBucket(BucketConfig.of("data"));
       takeOneSnapshot(bucket);

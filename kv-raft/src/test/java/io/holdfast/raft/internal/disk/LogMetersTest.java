@@ -32,7 +32,7 @@ class LogMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void shouldShowZeroBeforeAnythingHappened() {
+  void shouldReportZeroMetersInitially() {
     new LogMeters(registry);
 
     assertEquals(0, registry.get("holdfast.log.batch").summary().count());
@@ -43,7 +43,7 @@ class LogMetersTest {
   }
 
   @Test
-  void shouldLeaveNoGaugesOfAStoreThatCouldNotOpen() throws IOException {
+  void shouldRemoveGaugesWhenTheStoreFailsToOpen() throws IOException {
     Path file = Files.createFile(folder.resolve("not a folder"));
     var options = DurableStoreOptions.at(file).meters(registry).build();
 

@@ -52,7 +52,7 @@ class SyncMonitorTest {
   }
 
   @Test
-  void shouldForgetDelaysWhenIdle() throws IOException {
+  void shouldReportAFastDiskAgainAfterAnIdlePeriod() throws IOException {
     sync(2000, 2000);
 
     time.advance(Duration.ofSeconds(31));

@@ -53,7 +53,7 @@ class HistoryGuardTest {
   }
 
   @Test
-  void shouldStopAfterARestartRegardlessOfTheLeadersTerm() throws IOException {
+  void shouldStopARestartedNodeWithAConflictingHistoryInAnyRaftTerm() throws IOException {
     started("old").applying(2, 4, 3, 200);
     for (long term = 2; term <= 4; term++) {
       HistoryGuard leader = started("leader" + term);
@@ -79,7 +79,7 @@ class HistoryGuardTest {
   }
 
   @Test
-  void shouldRejectAnEntryThatMatchesTheLeadersOnlyInTermAndIndex() throws IOException {
+  void shouldRejectAConflictingEntryEvenIfItsTermAndIndexMatch() throws IOException {
     HistoryGuard leader = started("leader");
     leader.applying(2, 4, 2, 300);
     HistoryGuard old = started("old");

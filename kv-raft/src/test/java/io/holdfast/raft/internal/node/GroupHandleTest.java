@@ -32,7 +32,7 @@ class GroupHandleTest {
   }
 
   @Test
-  void shouldStopOnceAndCloseTheJoinedGroup() {
+  void shouldIgnoreASecondStopAndStillCloseTheRaftGroup() {
     seat.set("group");
 
     assertTrue(seat.stop(hung));

@@ -18,7 +18,7 @@ class PeerListenAddressTest {
   private static final Map<String, String> DEBIAN = Map.of("kv1", "127.0.1.1", "kv2", "192.0.2.2");
 
   @Test
-  void shouldListenOnAllAddressesIfOnlyItsOwnNameIsLoopback() {
+  void shouldListenOnAllAddressesIfOnlyThisNodesNameResolvesToLoopback() {
     assertTrue(listen(cluster("kv1").tls(TLS), DEBIAN).isAnyLocalAddress());
     assertTrue(listen(cluster("kv1").tls(TLS), Map.of("kv1", "127.0.1.1")).isAnyLocalAddress());
   }
@@ -31,7 +31,7 @@ class PeerListenAddressTest {
   }
 
   @Test
-  void shouldKeepAnAddressThatIsReachableOrWasMeantToBeLoopback() {
+  void shouldListenOnTheResolvedAddressIfItIsRoutableOrDeliberatelyLoopback() {
     for (var hosts :
         Map.of(
                 "kv1", Map.of("kv1", "127.0.0.1", "kv2", "127.0.0.2"),

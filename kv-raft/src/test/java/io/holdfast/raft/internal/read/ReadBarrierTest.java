@@ -21,7 +21,7 @@ class ReadBarrierTest {
   private final ReadBarrier fence = new ReadBarrier(() -> alone, rounds::add);
 
   @Test
-  void shouldPassAtOnceOnlyOnASingleNode() {
+  void shouldAllowAReadWithoutQuorumConfirmationOnlyOnASingleNode() {
     alone = true;
     assertTrue(fence.await().isDone());
     assertEquals(0, rounds.size());
@@ -32,7 +32,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldNotPassAfterCloseEvenOnASingleNode() {
+  void shouldFailReadsAfterCloseEvenOnASingleNode() {
     alone = true;
     fence.close(new UnavailableException("closed"));
 
@@ -40,7 +40,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldServeReadsThatArriveDuringARoundInTheNextRound() {
+  void shouldDeferReadsThatArriveDuringAQuorumCheckToTheNextCheck() {
     var first = fence.await();
     var second = fence.await();
     var third = fence.await();
@@ -59,7 +59,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldFailOnlyTheReadsOfAFailedRound() {
+  void shouldFailOnlyTheReadsWhoseQuorumCheckFailed() {
     var first = fence.await();
     var second = fence.await();
 
@@ -71,7 +71,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldGiveEachCallerAnExceptionOfItsOwn() {
+  void shouldFailEachCallerWithASeparateExceptionInstance() {
     var first = fence.await();
     var second = fence.await();
     var third = fence.await();

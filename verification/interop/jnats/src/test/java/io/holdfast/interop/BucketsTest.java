@@ -23,7 +23,7 @@ class BucketsTest extends JnatsTest {
   private static final int IN_USE = 10058;
 
   @Test
-  void shouldGiveABucketTheSettingsItIsCreatedWith() throws Exception {
+  void shouldReportTheSettingsABucketWasCreatedWith() throws Exception {
     needsVersion(10, "metadata and compression");
     KeyValueConfiguration asked =
         configuration()
@@ -139,7 +139,7 @@ class BucketsTest extends JnatsTest {
   }
 
   @Test
-  void shouldDeleteABucketOnce() throws Exception {
+  void shouldRejectOperationsOnADeletedBucket() throws Exception {
     KeyValue kv = bucket();
     kv.put("k", "v");
     String name = kv.getBucketName();

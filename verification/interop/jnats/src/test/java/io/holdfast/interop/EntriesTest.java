@@ -167,7 +167,7 @@ class EntriesTest extends JnatsTest {
   }
 
   @Test
-  void shouldHonourExpectationsAndMessageIdsOfJetStreamPublishes() throws Exception {
+  void shouldCheckPublishPreconditionsAndDeduplicateByMessageId() throws Exception {
     KeyValue kv = bucket(3);
     kv.put("a", "1");
     String subject = "$KV." + kv.getBucketName() + ".b";

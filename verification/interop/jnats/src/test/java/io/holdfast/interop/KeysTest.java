@@ -46,7 +46,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldListKeysOfSeveralFilters() throws Exception {
+  void shouldListKeysThatMatchAnyOfSeveralFilters() throws Exception {
     needsVersion(10, "several filters");
     KeyValue kv = bucket();
     for (String key : List.of("a.x", "a.y", "b", "c")) {
@@ -124,7 +124,7 @@ class KeysTest extends JnatsTest {
   }
 
   @Test
-  void shouldPurgeDeletedKeysButKeepYoungMarkers() throws Exception {
+  void shouldPurgeDeletedKeysButPreserveRecentDeleteMarkers() throws Exception {
     KeyValue kv = bucket(5);
     for (String key : List.of("a", "b", "c")) {
       kv.put(key, "1");

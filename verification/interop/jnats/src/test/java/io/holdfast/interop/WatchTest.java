@@ -90,7 +90,7 @@ class WatchTest extends JnatsTest {
   }
 
   @Test
-  void shouldBeginAtARevision() throws Exception {
+  void shouldStartAWatchAtTheRequestedRevision() throws Exception {
     KeyValue kv = story();
     var one = new Watched();
     kv.watch("k.1", one, 2, one.options());

@@ -52,7 +52,7 @@ class CallerLoadTest {
 
   /** Due are 0, 10, 20, 30 and 40 ms: five sends in 50 ms, however slow or fast the machine is. */
   @Test
-  void shouldSendExactlyWhatIsDueInAnOpenLoop() throws Exception {
+  void shouldSendExactlyTheNumberOfCallsThatTheFixedRateRequires() throws Exception {
     var sent = new AtomicInteger();
     try (var load = new CallerLoad(List.of(sent::getAndIncrement), 100, () -> {})) {
       load.round(ROUND);

@@ -24,7 +24,7 @@ class OverloadLoadTest {
   @Tag("extended")
   @ParameterizedTest
   @EnumSource(names = {"OVERLOAD_HOT", "OVERLOAD_FREE"})
-  void shouldReportEveryFigureOfARealServer(Workload workload) throws Exception {
+  void shouldReportEveryHeadlineMetricAgainstARealServer(Workload workload) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var target = NatsTarget.at(node.url().orElseThrow(), List.of());
         var load = new OverloadLoad(new Row(workload, 2, 2), target, step -> {})) {

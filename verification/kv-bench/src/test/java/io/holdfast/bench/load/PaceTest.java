@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class PaceTest {
   /** A caller that comes late is charged from when its send was due, not from when it came. */
   @Test
-  void shouldCountFromTheIntendedTimeWhenLate() {
+  void shouldReturnTheScheduledSendTimeEvenWhenLate() {
     long start = System.nanoTime() - TimeUnit.SECONDS.toNanos(10);
     Pace pace = Pace.open(start, 1_000);
 
@@ -19,7 +19,7 @@ class PaceTest {
   }
 
   @Test
-  void shouldNotSendBeforeItIsDue() {
+  void shouldWaitUntilTheScheduledSendTime() {
     long start = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
 
     long due = Pace.open(start, 1_000).awaitTurn();

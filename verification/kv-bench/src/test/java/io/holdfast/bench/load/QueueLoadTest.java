@@ -45,7 +45,7 @@ class QueueLoadTest {
   }
 
   @Test
-  void shouldAbandonAQueueThatDoesNotMove() throws Exception {
+  void shouldTimeOutWhenNoWaiterIsGrantedTheLock() throws Exception {
     var result = run(granted -> new CompletableFuture<>(), Duration.ofMillis(50));
 
     assertEquals(0, result.served());
@@ -61,7 +61,7 @@ class QueueLoadTest {
   }
 
   @Test
-  void shouldReportAGrantThatIgnoresTheHolder() throws Exception {
+  void shouldReportAnErrorWhenAHeldLockIsGrantedAgain() throws Exception {
     var result = run(granted -> CompletableFuture.runAsync(granted, Runnable::run), TIMEOUT);
 
     assertTrue(result.error().orElseThrow().contains("before the holder released"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RoundResultTest {
   @Test
-  void shouldGivePercentilesInMicroseconds() {
+  void shouldReportPercentilesInMicroseconds() {
     Histogram latencies = Latencies.empty();
     for (int micros = 1; micros <= 1_000; micros++) {
       Latencies.record(latencies, micros * 1_000L);

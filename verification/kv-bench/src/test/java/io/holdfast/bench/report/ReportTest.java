@@ -86,7 +86,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldPrintATableForDocuments() throws IOException {
+  void shouldPrintAMarkdownTable() throws IOException {
     assertPrints("bench.md", MarkdownReport::new);
   }
 

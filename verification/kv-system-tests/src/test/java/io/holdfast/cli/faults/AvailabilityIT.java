@@ -75,7 +75,7 @@ class AvailabilityIT {
 
   @ParameterizedTest
   @MethodSource("faults")
-  void shouldKeepLeasesAndWatches(Fault fault) throws Exception {
+  void shouldPreserveLeasesAndWatchesDuringEachFault(Fault fault) throws Exception {
     try (var bystanders = Bystanders.start(cluster, SOAK ? 3 : 1, Duration.ofMillis(230))) {
       Fault.Injected injected = fault.inject(cluster, new Random());
       try {
@@ -117,7 +117,7 @@ class AvailabilityIT {
   }
 
   @Test
-  void shouldMoveTheWatchOfAnUnmodifiedClientOffAnIsolatedNode() throws Exception {
+  void shouldFailOverANatsClientsWatchWhenItsNodeIsIsolated() throws Exception {
     int leader = cluster.leader().orElseThrow();
     int follower = 1 + leader % FaultCluster.NODES;
     Connection writer = JnatsCalls.connect(List.of(cluster.url(leader)));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Creating, changing, listing and deleting buckets. */
 public interface BucketsContract extends StoreAccess {
   @Test
-  default void shouldReturnABucketThatExistsWithAnEqualConfiguration() {
+  default void shouldReturnTheExistingBucketWhenCreatedAgainWithTheSameConfiguration() {
     BucketConfig config = BucketConfig.of(newName());
     Bucket first = await(store().createBucketAsync(config));
     put(first, "a", "1");
@@ -30,7 +30,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseABucketThatExistsWithAnotherConfiguration() {
+  default void shouldRejectCreatingAnExistingBucketWithADifferentConfiguration() {
     BucketConfig config = BucketConfig.of(newName());
     await(store().createBucketAsync(config));
 
@@ -50,14 +50,14 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldNotOpenABucketThatIsNotThere() {
+  default void shouldFailToOpenAMissingBucket() {
     String name = newName();
 
     refused(NotFoundException.class, () -> store().bucketAsync(name));
   }
 
   @Test
-  default void shouldRefuseNamesThatNoBucketCanHave() {
+  default void shouldRejectInvalidBucketNames() {
     for (String name : List.of("", "a.b", "a b", "a*", "größe", "x".repeat(300))) {
       refused(InvalidArgumentException.class, () -> store().bucketAsync(name));
       refused(InvalidArgumentException.class, () -> store().deleteBucketAsync(name));
@@ -65,7 +65,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldApplyALowerHistoryAtOnce() {
+  default void shouldTrimHistoryImmediatelyWhenTheHistoryLimitIsLowered() {
     for (int i = 0; i < 5; i++) {
       put("a", "v" + i);
     }
@@ -77,7 +77,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldNotUpdateABucketThatIsNotThere() {
+  default void shouldFailToUpdateAMissingBucket() {
     String name = newName();
 
     refused(NotFoundException.class, () -> store().updateBucketAsync(BucketConfig.of(name)));
@@ -94,7 +94,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReportADeletedBucketFromEveryOperation() {
+  default void shouldThrowNotFoundFromEveryOperationOnADeletedBucket() {
     Bucket gone = bucket();
     await(store().deleteBucketAsync(gone.name()));
 
@@ -112,7 +112,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldStartARecreatedBucketEmptyWithAHigherIncarnation() {
+  default void shouldRecreateABucketEmptyAndWithAHigherIncarnationNumber() {
     put("a", "1");
     long before = await(bucket().statusAsync()).incarnation();
     await(store().deleteBucketAsync(bucket().name()));
@@ -141,7 +141,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCountWhatABucketKeeps() {
+  default void shouldReportEntryKeyAndByteCountsInTheBucketStatus() {
     put("a", "1");
     put("a", "2");
     put("b", "3");

@@ -39,7 +39,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldLeaveNoTraceOfAnExpiredKeyWithoutLimitMarkers() {
+  default void shouldRemoveAnExpiredKeysHistoryWhenExpiryMarkersAreDisabled() {
     assumeKeyTtl();
     putFor(bucket(), "a", SHORT);
 
@@ -50,7 +50,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldLeaveAMarkerOfAnExpiredKeyWithLimitMarkers() {
+  default void shouldWriteAPurgeMarkerOnExpiryWhenExpiryMarkersAreEnabled() {
     assumeKeyTtl();
     Bucket marking = newBucket(settings -> settings.limitMarkerTtl(Duration.ofMinutes(1)));
     putFor(marking, "a", SHORT);
@@ -84,7 +84,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldKeepAKeyThatIsWrittenWithoutTimeToLive() {
+  default void shouldCancelExpiryWhenAKeyIsOverwrittenWithoutATtl() {
     assumeKeyTtl();
     putFor(bucket(), "a", SHORT);
     put("a", "stays");
@@ -109,7 +109,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseATimeToLiveThatIsNone() {
+  default void shouldRejectAZeroOrNegativeTtl() {
     refused(
         InvalidArgumentException.class,
         () -> bucket().putAsync("a", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ZERO)));

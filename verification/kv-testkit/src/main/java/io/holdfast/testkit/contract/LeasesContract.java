@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Keys owned by a lease instance; skipped where the store has none. */
 public interface LeasesContract extends StoreAccess {
   @Test
-  default void shouldTellTheOwnerOfAKey() {
+  default void shouldReportTheLeaseThatOwnsAKey() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
 
@@ -69,7 +69,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTellAWatchOfOwnersAndWhyAKeyWentAsAReadDoes() {
+  default void shouldReportTheSameOwnerAndRemovalReasonToWatchesAndReads() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     var watch = new HeardWatch();
@@ -97,7 +97,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseAnOwnerThatIsNotAlive() {
+  default void shouldRejectAWriteOwnedByADeletedLease() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     await(bucket().deleteAsync("lease"));
@@ -122,7 +122,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldKeepTheInstanceThroughRenewals() {
+  default void shouldKeepALeaseReferenceValidAfterARenewal() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
 
@@ -141,7 +141,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldNotTakeARecreatedLeaseForTheOldInstance() {
+  default void shouldRejectAnOldLeaseReferenceAfterTheLeaseIsRecreated() {
     assumeOwnedKeys();
     LeaseRef old = lease("lease", Duration.ofMinutes(5));
     await(bucket().deleteAsync("lease"));
@@ -155,7 +155,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldFreeAKeyThatIsWrittenWithoutOwner() {
+  default void shouldDetachAKeyFromItsLeaseWhenOverwrittenWithoutAnOwner() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     own("a", lease);

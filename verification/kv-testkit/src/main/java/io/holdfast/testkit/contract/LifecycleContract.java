@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 /** Tests closing a store and reading its capabilities. */
 public interface LifecycleContract extends StoreAccess {
   @Test
-  default void shouldSayWhatItIs() {
+  default void shouldProvideANonBlankStoreDescription() {
     assertFalse(store().capabilities().description().isBlank());
   }
 
   @Test
-  default void shouldRefuseEverythingOnceClosed() {
+  default void shouldRejectEveryOperationAfterTheStoreCloses() {
     Bucket closed = bucket();
     put("a", "1");
 
@@ -57,7 +57,7 @@ public interface LifecycleContract extends StoreAccess {
   }
 
   @Test
-  default void shouldAnswerEverythingThatWasUnderWayWhenClosed() {
+  default void shouldCompleteEveryPendingWriteWhenTheStoreCloses() {
     var writes = new ArrayList<CompletionStage<Long>>();
     for (int i = 0; i < 200; i++) {
       writes.add(bucket().putAsync("key-" + i, Bytes.EMPTY, WriteOptions.DEFAULT));

@@ -64,7 +64,7 @@ public interface QuotaContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEmptyAFullStore() {
+  default void shouldAllowDeletesPurgesAndShrinkingWritesInAFullStore() {
     Bucket flat = newBucket(settings -> settings.history(1));
     put(flat, "a", "1");
     put(flat, "b", "long value");
@@ -84,7 +84,7 @@ public interface QuotaContract extends StoreAccess {
   }
 
   @Test
-  default void shouldKeepLeasesAndLocksGoingInAFullStore() {
+  default void shouldAllowLeaseRenewalsAndLockHandOversInAFullStore() {
     assumeTrue(
         store().capabilities().ownedKeys() && store().capabilities().transactions(),
         "the store has no owned keys or no transactions");

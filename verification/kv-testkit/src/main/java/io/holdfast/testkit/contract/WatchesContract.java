@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Watches: where they begin, what they show, how they end. */
 public interface WatchesContract extends StoreAccess {
   @Test
-  default void shouldShowTheNewestOfEachKeyAndThenWhatComes() {
+  default void shouldDeliverCurrentValuesAndThenUpdates() {
     put("a", "1");
     put("b", "1");
     put("a", "2");
@@ -46,7 +46,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDoTheSameForACallerThatNeverBlocks() {
+  default void shouldDeliverUpdatesThroughTheDirectCallbackViewOfABucket() {
     Bucket direct = bucket().direct();
     var watch = new HeardWatch();
     try (Watch running = direct.watch(WatchOptions.all(), watch)) {
@@ -67,7 +67,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldShowEverythingKeptFromHistoryOn() {
+  default void shouldDeliverTheRetainedHistoryWhenRequested() {
     put("a", "1");
     put("b", "1");
     put("a", "2");
@@ -83,7 +83,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldShowOnlyWhatComesAfterAWatchForUpdates() {
+  default void shouldSkipExistingEntriesInUpdatesOnlyMode() {
     put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().from(Start.UPDATES));
@@ -95,7 +95,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldGoOnFromARevision() {
+  default void shouldStartAtTheRequestedRevision() {
     put("a", "1");
     long second = put("b", "1");
     put("a", "2");
@@ -104,7 +104,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldWaitForARevisionThatIsYetToCome() {
+  default void shouldSkipEntriesBeforeAFutureStartRevision() {
     long last = put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().from(Start.from(last + 2)));
@@ -117,13 +117,13 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTellThatNothingIsThereYet() {
+  default void shouldSignalEndOfInitialDataForAnEmptyBucket() {
     heard(watch(WatchOptions.all()), "synced");
     heard(watch(WatchOptions.key("a")), "synced");
   }
 
   @Test
-  default void shouldShowWhatMatchesAnyFilterOnce() {
+  default void shouldDeliverEntriesThatMatchAnyFilterWithoutDuplicates() {
     for (String key : List.of("a.b", "a.c", "b.b", "a.b.c", "ab")) {
       put(key, "1");
     }
@@ -134,7 +134,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldLeaveMarkersOutWhenAsked() {
+  default void shouldOmitDeleteAndPurgeMarkersWhenRequested() {
     put("a", "1");
     put("b", "1");
     await(bucket().deleteAsync("a"));
@@ -148,7 +148,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldLeaveValuesOutWhenAsked() {
+  default void shouldOmitValuesWhenRequested() {
     put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().withoutValues());
@@ -157,7 +157,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldShowMarkersWithTheirKind() {
+  default void shouldDistinguishDeleteMarkersFromPurgeMarkers() {
     put("a", "1");
     put("b", "1");
     await(bucket().deleteAsync("a"));
@@ -186,7 +186,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEndAtTheNewestValueHoweverManyWereLeftOut() {
+  default void shouldDeliverTheLatestValueAfterABurstOfUpdates() {
     HeardWatch watch = watch(WatchOptions.all());
     long last = 0;
     for (int i = 0; i < 200; i++) {
@@ -200,7 +200,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSeeEveryWriteAcknowledgedBeforeIt() {
+  default void shouldStartWithTheLatestAcknowledgedWrite() {
     for (int i = 0; i < 20; i++) {
       put("a", "v" + i);
       HeardWatch watch = watch(WatchOptions.key("a"));
@@ -211,7 +211,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTellHowFarItHasCome() {
+  default void shouldReportTheLastDeliveredRevision() {
     var heard = new HeardWatch();
     try (Watch watch = bucket().watch(WatchOptions.all(), heard)) {
       long last = put("a", "1");
@@ -222,7 +222,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCallNobodyOnceClosed() {
+  default void shouldNotCallTheListenerAfterTheWatchCloses() {
     var closed = new HeardWatch();
     Watch watch = bucket().watch(WatchOptions.all(), closed);
     eventually("the watch is in sync", () -> closed.heard().contains("synced"));
@@ -238,7 +238,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldMakeTheCallThatClosesAWatchItsLast() {
+  default void shouldStopDeliveringWhenTheListenerClosesItsWatch() {
     for (int i = 0; i < 5; i++) {
       put("key-" + i, "1");
     }
@@ -265,7 +265,7 @@ public interface WatchesContract extends StoreAccess {
   /** Two keys always change together, so they must be equal whenever the watch has caught up. */
   @Test
   @Tag("G4")
-  default void shouldTellOfAWholeStateOnlyWithAllOfATransaction() {
+  default void shouldNeverSignalCaughtUpInTheMiddleOfATransaction() {
     assumeTransactions();
     int changes = 200;
     var last = new ConcurrentHashMap<String, String>();
@@ -303,7 +303,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldGoOnWhenAListenerFails() {
+  default void shouldContinueDeliveringAfterTheListenerThrows() {
     var heard = new HeardWatch();
     WatchListener failing =
         entry -> {
@@ -320,7 +320,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldFinishAListingWhoseListenerFailsWithAnError() {
+  default void shouldDeliverAllInitialEntriesEvenIfTheListenerThrowsAnError() {
     put("a", "1");
     put("b", "1");
     var heard = new HeardWatch();
@@ -346,7 +346,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTellWhenTheBucketIsDeleted() {
+  default void shouldCloseWithNotFoundWhenTheBucketIsDeleted() {
     HeardWatch watch = watch(WatchOptions.all());
     eventually("the watch is in sync", () -> watch.heard().contains("synced"));
 
@@ -357,7 +357,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTellWhenThereIsNoBucketToWatch() {
+  default void shouldCloseWithNotFoundWhenTheBucketDoesNotExist() {
     await(store().deleteBucketAsync(bucket().name()));
 
     HeardWatch watch = watch(WatchOptions.all());
@@ -368,7 +368,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldListAgainWhenHistoryWasLost() {
+  default void shouldSignalAResyncWhenTheStartRevisionHasExpired() {
     Bucket aging = newBucket(settings -> settings.ttl(Duration.ofSeconds(1)));
     put(aging, "a", "1");
     eventually("the key expires", () -> await(aging.keysAsync()).items().isEmpty());

@@ -39,7 +39,7 @@ public interface WritesContract extends StoreAccess {
           "half\uD83D");
 
   @Test
-  default void shouldCountRevisionsOverTheWholeBucket() {
+  default void shouldNumberRevisionsConsecutivelyAcrossAllKeysOfABucket() {
     assertEquals(1, put("a", "1"));
     assertEquals(2, put("b", "1"));
     assertEquals(3, put("a", "2"));
@@ -72,7 +72,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCreateOnlyWhatIsNotLive() {
+  default void shouldRejectCreatingAKeyThatAlreadyExists() {
     long revision = create("a", "1");
 
     refused(AlreadyExistsException.class, () -> creating("a", "2"));
@@ -83,7 +83,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCreateOverMarkers() {
+  default void shouldCreateAKeyAgainAfterADeleteOrPurge() {
     create("a", "1");
     await(bucket().deleteAsync("a"));
     create("a", "2");
@@ -111,14 +111,14 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldNotUpdateWhatIsNotThere() {
+  default void shouldRejectAnUpdateOfAMissingKey() {
     refused(
         WrongRevisionException.class,
         () -> bucket().updateAsync("a", Bytes.utf8("1"), 7, WriteOptions.DEFAULT));
   }
 
   @Test
-  default void shouldLeaveAMarkerOnDelete() {
+  default void shouldAddADeleteMarkerToTheHistoryOnDelete() {
     put("a", "1");
 
     assertEquals(2, await(bucket().deleteAsync("a")));
@@ -168,7 +168,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCountAMarkerAsTheNewestRevision() {
+  default void shouldUpdateADeletedKeyAtTheRevisionOfItsDeleteMarker() {
     put("a", "1");
     long marker = await(bucket().deleteAsync("a"));
 
@@ -191,7 +191,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseGrowthOfAFullBucketAndStillDelete() {
+  default void shouldRejectPutsToAFullBucketUntilAPurgeFreesSpace() {
     Bucket full = newBucket(settings -> settings.maxBytes(2_000));
     put(full, "a", "x".repeat(1_500));
 
@@ -205,7 +205,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseKeysThatCannotBeStored() {
+  default void shouldRejectInvalidKeys() {
     for (String key : BAD_KEYS) {
       refused(InvalidArgumentException.class, () -> bucket().getAsync(key));
       refused(InvalidArgumentException.class, () -> bucket().historyAsync(key));
@@ -218,7 +218,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldKeepKeysOfOtherScripts() {
+  default void shouldAcceptNonAsciiKeys() {
     put("größe.鍵.a=b/c", "1");
 
     assertEquals("1", text("größe.鍵.a=b/c"));
@@ -226,7 +226,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRefuseToExpectARevisionBelowOne() {
+  default void shouldRejectAnExpectedRevisionBelowOne() {
     put("a", "1");
 
     for (long revision : new long[] {0, -1, Long.MIN_VALUE}) {

@@ -70,7 +70,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseTwoUpdatesOfOneValue() {
+  void shouldRejectTwoSuccessfulUpdatesThatExpectTheSameValue() {
     wrong(
         put("a", 1, 0, 1),
         op(Kind.UPDATE, "b", "a", Outcome.OK, 2, 2, 5),
@@ -99,7 +99,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldRefuseAFailedWriteThatIsRead() {
+  void shouldRejectAReadOfAFailedWrite() {
     wrong(op(Kind.PUT, "a", null, Outcome.FAIL, 0, 0, 1), get("a", 1, 2, 3));
   }
 

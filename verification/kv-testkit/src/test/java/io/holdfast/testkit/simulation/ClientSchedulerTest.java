@@ -14,7 +14,7 @@ class ClientSchedulerTest {
   private final List<Duration> ranAt = new ArrayList<>();
 
   @Test
-  void shouldRunWhatBecameDueDuringAPauseWhenItEnds() {
+  void shouldRunOverdueTasksWhenAPauseEnds() {
     recordAfter(Duration.ofMillis(10));
     client.pause();
     world.advance(Duration.ofMillis(50));
@@ -35,7 +35,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldStopTheMonotonicClockAndNotTheWallClockDuringASuspension() {
+  void shouldFreezeOnlyTheMonotonicClockDuringASuspension() {
     recordAfter(Duration.ofMillis(10));
     client.suspend();
     world.advance(Duration.ofMillis(50));
@@ -61,7 +61,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldCountDelaysOnItsOwnClock() {
+  void shouldMeasureDelaysAtTheClientsClockRate() {
     client.clockRate(500_000);
     recordAfter(Duration.ofMillis(10));
 
@@ -85,7 +85,7 @@ class ClientSchedulerTest {
   }
 
   @Test
-  void shouldForgetACancelledTaskThatIsHeldBack() {
+  void shouldNotRunAnOverdueTaskThatWasCancelledDuringAPause() {
     var pending = client.schedule(Duration.ofMillis(1), () -> ranAt.add(world.elapsed()));
     client.pause();
     world.advance(Duration.ofMillis(5));

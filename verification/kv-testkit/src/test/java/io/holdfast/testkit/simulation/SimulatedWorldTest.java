@@ -103,7 +103,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldDeliverEveryEventOnceAndInOrderThoughWatchesAreCut() {
+  void shouldDeliverEveryEventOnceAndInOrderDespiteWatchDisconnects() {
     world.faults(faults(0, 0, 0, 0, 0.2));
     var seen = new ArrayList<Long>();
     bucket.watch(WatchOptions.all(), entry -> seen.add(entry.revision()));
@@ -141,7 +141,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldNotCountTheTimeWithoutALeaderAgainstALease() {
+  void shouldPauseTtlsWhileThereIsNoLeader() {
     await(bucket.putAsync("k", VALUE, WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2))));
     world.time().advance(Duration.ofSeconds(1));
     world.server().changeLeader(Duration.ofSeconds(60));
@@ -178,7 +178,7 @@ class SimulatedWorldTest {
   }
 
   @Test
-  void shouldShowEveryLogEntryToObservers() {
+  void shouldDeliverEveryLogEntryToObservers() {
     var indexes = new ArrayList<Long>();
     world.server().observe((header, command, outcome, after) -> indexes.add(header.index()));
 

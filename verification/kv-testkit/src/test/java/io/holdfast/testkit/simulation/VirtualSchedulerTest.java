@@ -30,7 +30,7 @@ class VirtualSchedulerTest {
   }
 
   @Test
-  void shouldRepeatTheOrderOfTiesWithTheSameSeedAndVaryItWithOthers() {
+  void shouldOrderSimultaneousTasksDeterministicallyBySeed() {
     List<Integer> first = orderOfTies(7);
 
     assertEquals(first, orderOfTies(7));
@@ -47,7 +47,7 @@ class VirtualSchedulerTest {
   }
 
   @Test
-  void shouldStopAtTheBoundWhenTheConditionStaysFalse() {
+  void shouldTimeOutWhenTheAwaitedConditionStaysFalse() {
     later(50, "late");
 
     assertFalse(world.runUntil(() -> !ran.isEmpty(), Duration.ofMillis(49)));
@@ -67,7 +67,7 @@ class VirtualSchedulerTest {
   }
 
   @Test
-  void shouldRefuseToRunPeriodicWorkForEver() {
+  void shouldThrowInsteadOfRunningAPeriodicTaskForever() {
     var count = new AtomicInteger();
     world.execute(() -> repeat(count));
 

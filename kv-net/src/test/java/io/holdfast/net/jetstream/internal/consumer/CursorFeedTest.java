@@ -67,7 +67,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldDeliverTheInitialEntriesAndAllWrittenWhilePaused() throws Exception {
+  void shouldDeliverInitialEntriesAndWritesMadeWhilePaused() throws Exception {
     put("a", "b", "a");
     CursorFeed feed = feed(Start.LATEST);
     feed.suspend();
@@ -82,7 +82,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldResumeBetweenTwoReadsOfAListing() throws Exception {
+  void shouldResumeAListingThatWasPausedMidway() throws Exception {
     put("a", "b", "a", "c");
     CursorFeed feed = feed(Start.LATEST);
     assertEquals("b2 /2", read(feed, 1));
@@ -106,7 +106,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldNotBeSignalledWhilePaused() throws Exception {
+  void shouldNotSignalNewEntriesWhilePaused() throws Exception {
     CursorFeed feed = feed(Start.UPDATES);
     assertEquals("/0", read(feed, 9));
     put("a");

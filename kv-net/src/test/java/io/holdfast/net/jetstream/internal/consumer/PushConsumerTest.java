@@ -95,7 +95,7 @@ class PushConsumerTest {
 
   @Test
   @Tag("W122")
-  void shouldStallAtTheWindowUntilTheClientAnswersFlowControl() throws Exception {
+  void shouldPauseDeliveryUntilTheClientAnswersTheFlowControlRequest() throws Exception {
     for (int i = 0; i < 60; i++) {
       put("k" + i, 100_000);
     }
@@ -163,7 +163,7 @@ class PushConsumerTest {
   @Test
   @Tag("W123")
   @Tag("G23")
-  void shouldPauseWithoutASubscriberAndResumeOrExpire() throws Exception {
+  void shouldPauseAConsumerWithoutASubscriberUntilItResumesOrExpires() throws Exception {
     create("c", ",\"inactive_threshold\":400000000");
     client.send("SUB _D.c 5\r\n");
     put("a", 1);
@@ -263,7 +263,7 @@ class PushConsumerTest {
   @Test
   @Tag("W127")
   @Tag("G24")
-  void shouldNotDelayOthersBehindASlowWatcher() throws Exception {
+  void shouldNotDelayWritersBecauseOfASlowWatcher() throws Exception {
     for (int i = 0; i < 300; i++) {
       put("k" + i, 100_000);
     }
@@ -290,7 +290,7 @@ class PushConsumerTest {
 
   @Test
   @Tag("W117")
-  void shouldContinueWithRetainedEntriesAfterLostHistory() throws Exception {
+  void shouldSkipPurgedEntriesWhenStartingFromASequence() throws Exception {
     for (int i = 0; i < 10; i++) {
       put("k" + i, 1);
     }

@@ -124,7 +124,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldNotReportAConflictAfterAnotherClientsLaterWrite() {
+  void shouldReportAnUnknownOutcomeWhenARetryFindsAnotherClientsWrite() {
     var update = updateWhoseFirstAnswerIsLost();
     moved("somebody-else");
 
@@ -146,7 +146,7 @@ class PlainWritesTest {
 
   /** Then a cluster serves the bucket's keys nowhere, as if it had been deleted. */
   @Test
-  void shouldWriteAgainWhileTheBucketHasNoLeader() {
+  void shouldRetryAWriteWhileTheBucketHasNoLeader() {
     var update = updateThatNobodyServes();
 
     scheduler.advance(Duration.ofMillis(200));
@@ -178,7 +178,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldReportAConflictIfNoEarlierAttemptWasServed() {
+  void shouldReportAConflictIfNoEarlierAttemptReachedTheBucket() {
     var update = updateThatNobodyServes();
     moved("somebody-else");
 
@@ -191,7 +191,7 @@ class PlainWritesTest {
 
   @Test
   @Tag("G35")
-  void shouldSendLockRenewalsWhenTheWindowIsFull() {
+  void shouldSendLeaseRenewalsEvenWhenTheInFlightLimitIsReached() {
     var first = update();
     var renewal = WriteOptions.DEFAULT.headers(Headers.of("Lease-Renewal", "3")).put("l", VALUE);
 

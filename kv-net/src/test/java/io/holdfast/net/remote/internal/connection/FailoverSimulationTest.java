@@ -154,7 +154,7 @@ class FailoverSimulationTest {
     "n1, HUNG", "n1, DOWN", "n1, ISOLATED",
     "n1 n2 n3, HUNG", "n1 n2 n3, DOWN", "n1 n2 n3, ISOLATED"
   })
-  void shouldResumeWritesPastADeadAddress(String urls, State fault) {
+  void shouldFailOverWritesPromptlyEvenIfAnotherServerIsHung(String urls, State fault) {
     simulate(
         urls,
         world -> {
@@ -182,7 +182,7 @@ class FailoverSimulationTest {
   @ParameterizedTest
   @CsvSource({"1200, 1", "4000, 2"})
   @Tag("G35")
-  void shouldNotMultiplySlowLogins(int loginMillis, int attempts) {
+  void shouldLimitConnectionAttemptsWhenLoginsAreSlow(int loginMillis, int attempts) {
     simulate(
         "n1 n2 n3",
         world -> {
@@ -204,7 +204,7 @@ class FailoverSimulationTest {
 
   @Test
   @Tag("G35")
-  void shouldWaitForTheElectionAfterASlowLogin() {
+  void shouldKeepASlowlyEstablishedConnectionWhileTheClusterElectsALeader() {
     simulate(
         "n1 n2 n3",
         world -> {
@@ -230,7 +230,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldRetryALoadBalancerThatChoosesAHungNode() {
+  void shouldReconnectWhenALoadBalancerRoutesToAHungNode() {
     simulate(
         "balancer",
         servers -> servers.advertised = List.of(),
@@ -285,7 +285,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldForgetAMemberThatAHealthyServerHasWithdrawn() {
+  void shouldForgetANodeThatAHealthyServerNoLongerAdvertises() {
     simulate(
         "n1",
         world -> {
@@ -325,7 +325,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldRenewElsewhereWhenDataArrivesButRequestsAreLost() {
+  void shouldFailOverARenewalWhenTheConnectionOnlyWorksInbound() {
     simulate(
         "n1",
         world -> {
@@ -337,7 +337,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldAllowTimeForALargeWrite() {
+  void shouldNotReconnectWhileALargeWriteIsSlow() {
     simulate(
         "n1",
         world -> {
@@ -377,7 +377,7 @@ class FailoverSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"2, HUNG", "2, ISOLATED", "2, STUCK", "10, HUNG", "10, ISOLATED", "10, STUCK"})
-  void shouldRenewWithinTheLeasePastADeadAddress(int seconds, State fault) {
+  void shouldRenewALeaseInTimeEvenIfTheNextServerIsAlsoHung(int seconds, State fault) {
     Duration lease = Duration.ofSeconds(seconds);
     simulate(
         "n1",
@@ -392,7 +392,7 @@ class FailoverSimulationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {700, 1400})
-  void shouldNotReconnectBecauseOfAPause(int millis) {
+  void shouldNotReconnectDuringABriefServerPause(int millis) {
     simulate(
         "n1",
         world -> {
@@ -406,7 +406,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldStayWithAServerWhenAllAreSlow() {
+  void shouldNotFailOverWhenAllServersAreSlow() {
     simulate(
         "n1",
         servers -> servers.writeTime = Duration.ofSeconds(2),
@@ -447,7 +447,7 @@ class FailoverSimulationTest {
   }
 
   @Test
-  void shouldResetASilentConnectionWhenItsCallFails() {
+  void shouldCloseAnUnresponsiveConnectionAfterARequestTimesOut() {
     simulate(
         "n1",
         servers -> servers.advertised = List.of(),

@@ -43,12 +43,12 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldTreatAnUnparsableVersionAsNew() {
+  void shouldAssumeFeatureSupportWhenTheVersionIsUnparsable() {
     assertTrue(of("devel").has(Feature.ATOMIC_BATCHES));
   }
 
   @Test
-  void shouldNameTheFeatureAndBothVersions() {
+  void shouldNameTheMissingFeatureAndTheRequiredVersionInTheError() {
     assertEquals(
         "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not support "
             + "bucket metadata, which requires version 2.10: upgrade the server or avoid this "

@@ -48,7 +48,7 @@ class ServerUrlTest {
     "nats://[::1]4222, '4222' follows the address",
     "'nats://a:1,nats://b:1', more than one port",
   })
-  void shouldNameTheUrlTheErrorAndTheExpectedForm(String text, String wrong) {
+  void shouldExplainAnInvalidUrlAndTheExpectedFormatInTheError(String text, String wrong) {
     var refusal = assertThrows(InvalidArgumentException.class, () -> ServerUrl.of(text));
 
     String said = String.valueOf(refusal.getMessage());
@@ -79,7 +79,7 @@ class ServerUrlTest {
 
   /** What follows a slash is no longer the part with the credentials. */
   @Test
-  void shouldRefuseASlashInAPasswordWithoutShowingEitherPart() {
+  void shouldRejectASlashInAPasswordWithoutRevealingThePassword() {
     var refusal =
         assertThrows(InvalidArgumentException.class, () -> ServerUrl.of("nats://u:sec/ret@h:1"));
 

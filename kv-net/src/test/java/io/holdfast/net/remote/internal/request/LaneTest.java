@@ -23,20 +23,20 @@ class LaneTest {
 
   @Test
   @Tag("G35")
-  void shouldReserveALaneForRenewalsAndReleases() {
+  void shouldPrioritizeLeaseRenewalsAndLockReleases() {
     assertEquals(Lane.RESERVED, Lane.of(List.of(LEASE), AT_ONE));
     assertEquals(Lane.RESERVED, Lane.of(List.of(DELETE), AT_ONE));
   }
 
   @Test
-  void shouldQueueWritesThatAddData() {
+  void shouldNotPrioritizeWritesThatAddData() {
     assertEquals(Lane.NORMAL, Lane.of(List.of(LEASE), List.of()));
     assertEquals(Lane.NORMAL, Lane.of(List.of(TICKET), List.of(new Condition.KeyAbsent("b"))));
     assertEquals(Lane.NORMAL, Lane.of(List.of(LEASE, TICKET), AT_ONE));
   }
 
   @Test
-  void shouldQueueAnUnconditionalDelete() {
+  void shouldNotPrioritizeAnUnconditionalDelete() {
     assertEquals(Lane.NORMAL, Lane.of(List.of(DELETE), List.of()));
   }
 }

@@ -95,7 +95,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldFreeTheSlotOfACallBeforeCompletingIt() {
+  void shouldFreeAnInFlightSlotBeforeCompletingTheCall() {
     Requester single = requester(1);
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     var call = new Call("try it", Lane.NORMAL, Effect.ONCE, left -> message);
@@ -171,7 +171,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldCheckTheServerWhileACallIsOverdue() {
+  void shouldCheckServerHealthWhileAReplyIsOverdue() {
     make(Effect.ONCE);
 
     scheduler.advance(Duration.ofMillis(490));
@@ -185,7 +185,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldCheckAServerThatKeepsRejectingACall() {
+  void shouldCheckServerHealthWhenACallIsRejectedRepeatedly() {
     link.answerAll(PASSING);
     make(Effect.IDEMPOTENT);
 
@@ -195,7 +195,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldSendAtOnceWhenTheConnectionIsBack() {
+  void shouldSendPendingCallsImmediatelyAfterReconnecting() {
     link.connected = false;
     make(Effect.ONCE);
     link.connected = true;
@@ -244,7 +244,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldQueryTheOutcomeOfANumberedWrite() {
+  void shouldRetryAnIdempotentWriteWhoseOutcomeIsUnknown() {
     var numbered = make(Effect.IDEMPOTENT);
     link.answer(0, UNKNOWN);
     scheduler.advance(Duration.ofMillis(200));
@@ -256,7 +256,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldOpenTheBreakerForAllButTheReservedLane() {
+  void shouldSendOnlyPriorityCallsWhileTheCircuitBreakerIsOpen() {
     for (int i = 0; i < 4; i++) {
       make(Effect.READ);
     }
@@ -317,7 +317,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldNotMistakeARejectionForATimeout() {
+  void shouldNotOpenTheCircuitBreakerOnPermissionViolations() {
     for (int i = 0; i < 8; i++) {
       var forbidden = make(Effect.READ);
       requester.serverError("Permissions Violation for Publish to \"subject\"");
@@ -329,7 +329,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldEnforceTheInFlightLimitExceptOnTheReservedLane() {
+  void shouldExemptOnlyPriorityCallsFromTheInFlightLimit() {
     var small = requester(1);
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     small.send(new Call("one", Lane.NORMAL, Effect.READ, left -> message));
@@ -368,7 +368,7 @@ class RequesterTest {
 
   @Test
   @Tag("G35")
-  void shouldResendAValueOnlyOnANewConnection() {
+  void shouldResendAnUnansweredWriteOnlyAfterReconnecting() {
     var outcome = write();
     scheduler.advance(Duration.ofSeconds(4));
     assertEquals(1, link.sent.size());
@@ -383,7 +383,7 @@ class RequesterTest {
 
   @Test
   @Tag("G35")
-  void shouldReportOverloadInsteadOfRetryingAWriteThatMightNotFinish() {
+  void shouldStopRetryingAndReportOverloadWhenTooLittleTimeRemains() {
     link.answerAll("{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}");
     var outcome = write();
 
@@ -395,7 +395,7 @@ class RequesterTest {
 
   @Test
   @Tag("G35")
-  void shouldNotSendAQueuedWriteWithLessTimeLeftThanWritesTake() {
+  void shouldRejectAQueuedWriteThatCannotFinishBeforeItsTimeout() {
     write();
     var queued = write();
     scheduler.advance(Duration.ofSeconds(3));
@@ -409,7 +409,7 @@ class RequesterTest {
 
   /** Sends a write that fills the connection's window. */
   @Test
-  void shouldNotResendARefusedWriteAfterALaterOneToItsKey() {
+  void shouldNotRetryARejectedWriteAfterANewerWriteToTheSameKey() {
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     Function<String, CompletionStage<Reply>> put =
         key ->

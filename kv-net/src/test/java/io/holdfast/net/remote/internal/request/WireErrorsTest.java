@@ -98,7 +98,7 @@ class WireErrorsTest {
   }
 
   @Test
-  void shouldNotInventARevision() {
+  void shouldReportAnUnknownRevisionWhenTheServerErrorOmitsIt() {
     var wrong = WireErrors.of(new WireError(400, 10164, "wrong last sequence"), KEY);
     assertTrue(String.valueOf(wrong.getMessage()).contains("is at an unknown revision"));
   }

@@ -29,7 +29,7 @@ class IdleTimerTest {
   }
 
   @Test
-  void shouldCountFromTheLastActivity() {
+  void shouldRestartTheIdlePeriodOnEachActivity() {
     timer.markActive();
     timer.start();
     for (int i = 0; i < 20; i++) {
@@ -44,7 +44,7 @@ class IdleTimerTest {
   }
 
   @Test
-  void shouldCountFromActivityBeforeItStarted() {
+  void shouldCountIdleTimeThatElapsedBeforeTheTimerStarted() {
     timer.markActive();
     time.advance(Duration.ofMillis(200));
     timer.start();

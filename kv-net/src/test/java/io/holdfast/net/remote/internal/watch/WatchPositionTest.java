@@ -32,7 +32,7 @@ class WatchPositionTest {
   /** The newest entry of a key may have been behind the place where the listing broke off. */
   @Test
   @Tag("G22")
-  void shouldListAgainWhenTheRevisionDecreasesDuringAListing() {
+  void shouldResyncWhenTheRevisionDecreasesDuringAListing() {
     var position = new WatchPosition(Start.LATEST);
     assertFalse(position.update(at(100)));
     position.advance(30);

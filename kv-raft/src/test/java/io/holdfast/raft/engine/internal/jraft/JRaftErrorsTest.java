@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G6")
 class JRaftErrorsTest {
   @Test
-  void shouldRecognizeRejectionsThatPrecedeTheLog() {
+  void shouldReportADefiniteFailureForErrorsRaisedBeforeTheLogAppend() {
     assertDefinite(new Status(RaftError.EPERM, "Is not leader."));
     assertDefinite(
         new Status(RaftError.EPERM, "expected_term=%d doesn't match current_term=%d", 1L, 2L));

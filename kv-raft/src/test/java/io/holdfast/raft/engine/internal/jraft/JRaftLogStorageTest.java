@@ -46,7 +46,7 @@ class JRaftLogStorageTest {
   @TempDir private Path folder;
 
   @Test
-  void shouldClearSoleVoterOnAppendOfASecondVoterAndAfterARestart() {
+  void shouldPermanentlyClearTheSoleVoterFlagOnceASecondVoterIsAppended() {
     var sole = new SoleVoter(SELF, voters -> {});
     try (var disk = open()) {
       var log = new JRaftLogStorage(disk, new Unused(), sole);
@@ -69,7 +69,7 @@ class JRaftLogStorageTest {
   }
 
   @Test
-  void shouldNotServeRecentEntriesAfterTheyAreRemoved() {
+  void shouldNotReturnCachedEntriesAfterATruncationOrReset() {
     try (var disk = open()) {
       var log = new JRaftLogStorage(disk, new Unused(), new SoleVoter(SELF, voters -> {}));
       log.appendEntries(List.of(data(1), data(2), data(3)));

@@ -76,7 +76,7 @@ class ReadIndexGuardTest {
   }
 
   @Test
-  void shouldNotTakeTheNodesLockWhenARoundBeginsUnderTheMonitor() throws Exception {
+  void shouldNotAcquireTheRaftNodeLockWhileHoldingTheMonitor() throws Exception {
     var barrier = new ReadBarrier(() -> false, guard::confirm);
 
     synchronized (monitor) {

@@ -233,7 +233,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldPostponeOnlyAFewSnapshotsForATransfer() {
+  void shouldLimitHowManyNewSnapshotsATransferPostpones() {
     var chunks = new SnapshotChunks(leaders);
     var snapshot = leaders.latest().orElseThrow();
     chunks.offer(snapshot);
@@ -339,7 +339,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldRejectASnapshotOlderThanItsOwn() throws Exception {
+  void shouldRejectASnapshotOlderThanTheLocalSnapshot() throws Exception {
     take(own, INDEX + 10, content(4));
 
     assertFalse(copy(answer -> answer).isOk());

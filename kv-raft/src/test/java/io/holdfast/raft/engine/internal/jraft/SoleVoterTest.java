@@ -41,7 +41,7 @@ class SoleVoterTest {
   }
 
   @Test
-  void shouldNotBeSoleVoterIfTheVoterIsAnotherIncarnation() {
+  void shouldNotBeSoleVoterIfTheVoterIsAReplacementOfThisNode() {
     sole.onConfiguration(List.of(PeerIds.of(new Member(1, 1))), null);
 
     assertFalse(sole.isSoleVoter());

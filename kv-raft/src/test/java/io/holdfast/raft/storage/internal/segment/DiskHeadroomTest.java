@@ -52,7 +52,7 @@ class DiskHeadroomTest {
   }
 
   @Test
-  void shouldRequireSpaceAsLargeAsTheAccumulatedLog() {
+  void shouldRequireFreeSpaceForTheLogsSizePlusOneSegment() {
     room.taken(false, 3 * SEGMENT);
     disk.usable = 4 * SEGMENT - 1;
     assertThrows(DiskFullException.class, room::require);
@@ -98,7 +98,7 @@ class DiskHeadroomTest {
 
   /** What a fill under way has taken already is part of what it is for. */
   @Test
-  void shouldNotReportFullWhenSpaceIsFreedDuringAFill() {
+  void shouldNotReportAFullDiskWhenASegmentIsDeletedDuringPreallocation() {
     room.taken(false, SEGMENT);
     disk.usable = 2 * SEGMENT;
     room.require();

@@ -57,6 +57,8 @@ public final class Link {
   private boolean losingRenewals;
   private final Queue<Runnable> inTransit = new ArrayDeque<>();
   private Duration oneWay = Duration.ZERO;
+  private final Queue<Runnable> backlog = new ArrayDeque<>();
+  private Duration serviceTime = Duration.ZERO;
   private int inFlight;
   private int maxInFlight;
 
@@ -73,6 +75,11 @@ public final class Link {
   /** Gives requests and events a fixed round trip. Must be called before the first request. */
   void delay(Duration roundTrip) {
     oneWay = roundTrip.dividedBy(2);
+  }
+
+  /** Makes the store serve delayed requests one by one, in order, at this rate. */
+  void limitRate(int perSecond) {
+    serviceTime = Duration.ofSeconds(1).dividedBy(perSecond);
   }
 
   /** Returns the largest number of delayed requests that were unanswered at once. */
@@ -214,7 +221,7 @@ public final class Link {
   private CompletionStage<?> delayed(Bucket bucket, Method method, Object[] arguments) {
     var reply = new CompletableFuture<Object>();
     maxInFlight = Math.max(maxInFlight, ++inFlight);
-    transmit(
+    serve(
         () ->
             answer(bucket, method, arguments)
                 .whenComplete(
@@ -227,6 +234,24 @@ public final class Link {
                                   : reply.completeExceptionally(error);
                             })));
     return reply;
+  }
+
+  private void serve(ThrowingSupplier<?> request) {
+    if (serviceTime.isZero()) {
+      transmit(request);
+      return;
+    }
+    backlog.add(() -> transmit(request));
+    if (backlog.size() == 1) {
+      time.schedule(serviceTime, this::serveNext);
+    }
+  }
+
+  private void serveNext() {
+    backlog.remove().run();
+    if (!backlog.isEmpty()) {
+      time.schedule(serviceTime, this::serveNext);
+    }
   }
 
   /** Delivers in order, although timers that are due together run in any order. */

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
- * Confined to the session's mailbox, except for {@link #inDoubt}.
+ * Renewals pass through the session's {@link RenewalWindow}. Confined to the session's mailbox,
+ * except for {@link #inDoubt}.
  */
 final class LeaseRenewal {
   private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
@@ -85,6 +86,7 @@ final class LeaseRenewal {
   void end() {
     over = true;
     timer.cancel();
+    session.renewals.remove(this);
   }
 
   /** While this is off, only {@link #forceRenewal} sends a renewal. */
@@ -177,9 +179,29 @@ final class LeaseRenewal {
   }
 
   private void renew() {
-    if (over || term.ended() != null) {
-      return;
+    if (isWanted()) {
+      session.renewals.submit(this, deadlineNanos());
     }
+  }
+
+  /** Returns whether a renewal that came due should still be sent. */
+  boolean isWanted() {
+    return !over && term.ended() == null && (automatic || requested);
+  }
+
+  /** Returns the time by which the next renewal is needed, which orders a backlog. */
+  private long deadlineNanos() {
+    // A second renewal is not urgent, because the unanswered one will probably succeed.
+    Timestamp latest = awaitingReply && !sent.isEmpty() ? sent.lastEntry().getValue() : confirmed;
+    long now = session.clock.nanos();
+    long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
+    long left = safeNanos - (now - latest.nanos());
+    // A caller that waits for a long lease must not wait behind all shorter ones.
+    return now + (requested ? Math.min(left, session.options.leaseTtl().toNanos() / 3) : left);
+  }
+
+  /** Sends a renewal. Only the window calls this. */
+  void send() {
     var now = Timestamp.now(session.clock);
     sent.values().removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
     overdue = false;
@@ -194,7 +216,9 @@ final class LeaseRenewal {
             bucket.updateAsync(
                 record.key(), value, revision, record.options(number, creationRevision)),
         newRevision -> {
-          session.events.renewed(true, since(now));
+          Duration took = since(now);
+          session.events.renewed(true, took);
+          session.renewals.recordRoundTrip(took.toNanos());
           renewed(number, newRevision);
           answered(number);
           renewIfRequested();
@@ -210,7 +234,10 @@ final class LeaseRenewal {
   }
 
   private void answered(long number) {
-    awaitingReply &= number != renewals;
+    if (number == renewals) {
+      awaitingReply = false;
+      session.renewals.answered(this);
+    }
   }
 
   /** Returns whether the store rejected the value itself. */

@@ -74,6 +74,7 @@ public final class Session implements Supervisor.Client {
   public volatile TicketRemovals removals = new TicketRemovals(this);
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
+  final RenewalWindow renewals;
   private final KeyValueStore store;
 
   private final Supervisor supervisor;
@@ -110,6 +111,7 @@ public final class Session implements Supervisor.Client {
     this.context = new CallerContext(options.contextWrapper());
     this.margin = margin(options.leaseTtl());
     this.mailbox = supervisor.mailbox();
+    this.renewals = new RenewalWindow(clock);
     this.requests = new OpenRequests(clock);
     this.reports = new LeaseStatusReporter(scheduler);
     this.reachability = new StoreReachability(clock);

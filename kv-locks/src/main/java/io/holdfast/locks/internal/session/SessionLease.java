@@ -402,7 +402,7 @@ public final class SessionLease {
     }
     if (delayed && leaving != null && !keptAfterLoss) {
       // Give holders as much time to stop as expiry in the store would.
-      leaving = session.afterUrgent(margin, this::leave);
+      leaving = session.afterUrgent(margin, this::leaveAfterLoss);
     }
     if (first) {
       session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
@@ -486,6 +486,16 @@ public final class SessionLease {
 
   public boolean isAbandoned() {
     return abandoned;
+  }
+
+  /** Lets the lease expire during a backlog, where a deletion would delay other renewals. */
+  private void leaveAfterLoss() {
+    if (leaving != null && session.renewals.hasBacklog()) {
+      leaving = null;
+      gone.complete(true);
+    } else {
+      leave();
+    }
   }
 
   /** Performs a delayed deletion immediately. */

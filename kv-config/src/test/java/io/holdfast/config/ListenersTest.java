@@ -14,7 +14,7 @@ class ListenersTest {
   private final List<String> heard = new ArrayList<>();
 
   @Test
-  void shouldReportAllMatchingKeysOfAChangeTogether() {
+  void shouldNotifyOncePerTransactionWithTheKeysThatMatchTheFilter() {
     view.onChange("db.>", diff -> heard.add(diff.changes().toString()));
     view.onChange("other", diff -> heard.add("other " + diff.changes()));
 

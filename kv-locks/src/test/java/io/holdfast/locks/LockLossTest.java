@@ -172,7 +172,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldShortenTheSafeHoldTimeUntilRenewalAfterAWallClockJump() {
+  void shouldReduceTheRemainingLeaseTimeAfterAWallClockJump() {
     var held = alice.acquire("a");
 
     alice.scheduler.wallError(Duration.ofSeconds(2));

@@ -4,9 +4,11 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.raft.engine.EngineGroup;
 import io.holdfast.testkit.KeyValueStoreContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of a store whose group the engine runs. */
+@Tag("extended")
 class EngineStoreContractTest extends KeyValueStoreContract {
   private final Path folder;
 

@@ -1,8 +1,10 @@
 package io.holdfast.junit;
 
 import io.holdfast.kv.KeyValueStore;
+import org.junit.jupiter.api.Tag;
 
 @HoldfastTest
+@Tag("extended")
 class ClusterLocksTest extends LocksContract {
   private final KeyValueStore store;
 

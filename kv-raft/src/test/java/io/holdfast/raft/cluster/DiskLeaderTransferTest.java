@@ -100,7 +100,8 @@ class DiskLeaderTransferTest {
 
   @ParameterizedTest
   @CsvSource({"SLOW, SLOW", "FAST, SLOW", "MODERATE, MODERATE", "FAST, UNKNOWN"})
-  void shouldStayLeaderWithoutAMajorityOfFastDisks(DiskSpeed second, DiskSpeed third) {
+  void shouldNotTransferFromASlowLeaderUnlessMostNodesHaveFastDisks(
+      DiskSpeed second, DiskSpeed third) {
     slowLeader(second, third);
 
     poll(3, 100);

@@ -39,10 +39,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command prints the fields that docs/json.md lists for it, no more and no fewer. */
+@Tag("extended")
 class JsonPageTest {
   private static final Pattern QUOTED = Pattern.compile("`([a-z_0-9]+(?: [a-z-]+)?(?: BUCKET)?)`");
   private static final Duration LONG = Duration.ofSeconds(30);

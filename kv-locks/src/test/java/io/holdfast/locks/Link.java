@@ -42,8 +42,6 @@ public final class Link {
 
   private record Planned(Predicate<Transaction> which, Fault fault) {}
 
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-
   private final KeyValueStore store;
   private final Scheduler time;
   private final Queue<Planned> planned = new ArrayDeque<>();
@@ -56,6 +54,7 @@ public final class Link {
   private boolean cut;
   private boolean losingRenewals;
   private final Queue<Runnable> inTransit = new ArrayDeque<>();
+  private Duration requestTimeout = Duration.ofSeconds(2);
   private Duration oneWay = Duration.ZERO;
   private final Queue<Runnable> backlog = new ArrayDeque<>();
   private Duration serviceTime = Duration.ZERO;
@@ -75,6 +74,11 @@ public final class Link {
   /** Gives requests and events a fixed round trip. Must be called before the first request. */
   void delay(Duration roundTrip) {
     oneWay = roundTrip.dividedBy(2);
+  }
+
+  /** Sets how long a request that gets no reply takes to fail. */
+  void requestTimeout(Duration timeout) {
+    requestTimeout = timeout;
   }
 
   /** Makes the store serve delayed requests one by one, in order, at this rate. */
@@ -291,7 +295,7 @@ public final class Link {
   private CompletionStage<Object> timeOut() {
     var answer = new CompletableFuture<Object>();
     time.schedule(
-        REQUEST_TIMEOUT,
+        requestTimeout,
         () -> answer.completeExceptionally(new IndeterminateException("no answer in time")));
     return answer;
   }

@@ -67,8 +67,8 @@ class RenewalBacklogTest {
   }
 
   @Test
-  void shouldKeepEveryLeaseThroughAShortOutage() {
-    client.link.limitRate(2000);
+  void shouldResumeRenewalsBeforeLostRequestsTimeOut() {
+    client.link.requestTimeout(ofSeconds(30));
     client.link.cut();
     world.time.advance(ofSeconds(2));
     client.link.heal();
@@ -79,10 +79,21 @@ class RenewalBacklogTest {
   }
 
   @Test
+  void shouldDeleteALostLeaseWhenItIsRevokedDuringABacklog() {
+    client.link.limitRate(400);
+    assertTrue(world.time.runUntil(() -> !lost.isEmpty(), ofSeconds(20)));
+    world.time.advance(ofSeconds(2));
+
+    world.get(lost.get(0).revokeAsync());
+
+    assertEquals(1, client.link.writes().stream().filter("commitAsync"::equals).count());
+  }
+
+  @Test
   void shouldCompleteAnExplicitRenewalDuringABacklog() {
     Lease lease = world.get(leases.grantAsync(ofSeconds(60)));
-    client.link.limitRate(600);
-    world.time.advance(ofSeconds(10));
+    client.link.limitRate(550);
+    world.time.advance(ofSeconds(25));
 
     var renewal = lease.renewAsync();
     world.time.advance(ofSeconds(3));

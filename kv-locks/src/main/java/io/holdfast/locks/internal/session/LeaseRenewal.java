@@ -86,7 +86,9 @@ final class LeaseRenewal {
   void end() {
     over = true;
     timer.cancel();
-    session.renewals.remove(this);
+    session.renewals.withdraw(this);
+    session.renewals.release(this);
+    session.renewals.sendWaiting();
   }
 
   /** While this is off, only {@link #forceRenewal} sends a renewal. */
@@ -179,25 +181,23 @@ final class LeaseRenewal {
   }
 
   private void renew() {
-    if (isWanted()) {
-      session.renewals.submit(this, deadlineNanos());
+    if (!isWanted()) {
+      return;
     }
+    // A second renewal is not urgent, because the unanswered one will probably succeed.
+    Timestamp latest = awaitingReply && !sent.isEmpty() ? sent.lastEntry().getValue() : confirmed;
+    long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
+    boolean stuck = since(latest).toNanos() > record.ttl().toNanos() / 4;
+    if (!awaitingReply || stuck) {
+      // Requests that were lost must not fill the window until they time out.
+      session.renewals.release(this);
+    }
+    session.renewals.submit(this, latest.nanos() + safeNanos, requested);
   }
 
   /** Returns whether a renewal that came due should still be sent. */
   boolean isWanted() {
     return !over && term.ended() == null && (automatic || requested);
-  }
-
-  /** Returns the time by which the next renewal is needed, which orders a backlog. */
-  private long deadlineNanos() {
-    // A second renewal is not urgent, because the unanswered one will probably succeed.
-    Timestamp latest = awaitingReply && !sent.isEmpty() ? sent.lastEntry().getValue() : confirmed;
-    long now = session.clock.nanos();
-    long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
-    long left = safeNanos - (now - latest.nanos());
-    // A caller that waits for a long lease must not wait behind all shorter ones.
-    return now + (requested ? Math.min(left, session.options.leaseTtl().toNanos() / 3) : left);
   }
 
   /** Sends a renewal. Only the window calls this. */
@@ -228,6 +228,10 @@ final class LeaseRenewal {
           if (!over && isRefusal(error)) {
             record.refused(value, error);
           }
+          if (number == renewals) {
+            // The failure determines when to retry.
+            session.renewals.withdraw(this);
+          }
           answered(number);
           failed(error);
         });
@@ -236,7 +240,8 @@ final class LeaseRenewal {
   private void answered(long number) {
     if (number == renewals) {
       awaitingReply = false;
-      session.renewals.answered(this);
+      session.renewals.release(this);
+      session.renewals.sendWaiting();
     }
   }
 

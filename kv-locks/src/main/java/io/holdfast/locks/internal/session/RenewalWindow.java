@@ -3,8 +3,8 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -33,6 +33,8 @@ final class RenewalWindow {
   private final Set<LeaseRenewal> unanswered = new HashSet<>();
   private final TreeMap<Turn, LeaseRenewal> waiting = new TreeMap<>();
   private final Map<LeaseRenewal, Turn> turns = new HashMap<>();
+  private final Set<LeaseRenewal> awaitedLeases = new LinkedHashSet<>();
+  private boolean callersTurn;
   private long submitted;
   private long roundTripNanos;
 
@@ -45,41 +47,49 @@ final class RenewalWindow {
     roundTripNanos = nanos;
   }
 
-  /** Sends a lease's renewal as soon as there is room, in place of one that is still waiting. */
-  void submit(LeaseRenewal lease, long deadlineNanos) {
-    withdraw(lease);
+  /**
+   * Sends a lease's renewal as soon as there is room, in place of one that is still waiting.
+   *
+   * @param deadlineNanos when the lease is lost without this renewal
+   * @param awaited whether a caller is waiting for this renewal
+   */
+  void submit(LeaseRenewal lease, long deadlineNanos, boolean awaited) {
     var turn = new Turn(deadlineNanos, submitted++);
-    turns.put(lease, turn);
+    Turn earlier = turns.put(lease, turn);
+    if (earlier != null) {
+      waiting.remove(earlier);
+    }
     waiting.put(turn, lease);
+    if (awaited) {
+      awaitedLeases.add(lease);
+    }
     sendWaiting();
   }
 
-  /** Frees the room of a lease whose latest renewal has succeeded or failed. */
-  void answered(LeaseRenewal lease) {
-    unanswered.remove(lease);
-    sendWaiting();
-  }
-
-  /** Forgets a lease that has ended. */
-  void remove(LeaseRenewal lease) {
-    withdraw(lease);
-    answered(lease);
-  }
-
-  boolean hasBacklog() {
-    return unanswered.size() >= SIZE;
-  }
-
-  private void withdraw(LeaseRenewal lease) {
+  /** Removes a lease's waiting renewal, if it has one. */
+  void withdraw(LeaseRenewal lease) {
+    awaitedLeases.remove(lease);
     Turn turn = turns.remove(lease);
     if (turn != null) {
       waiting.remove(turn);
     }
   }
 
-  private void sendWaiting() {
-    while (unanswered.size() < SIZE && !waiting.isEmpty()) {
-      LeaseRenewal next = takeNext();
+  /** Frees a lease's room. {@link #sendWaiting} or {@link #submit} must follow. */
+  void release(LeaseRenewal lease) {
+    unanswered.remove(lease);
+  }
+
+  boolean isFull() {
+    return unanswered.size() >= SIZE;
+  }
+
+  void sendWaiting() {
+    while (!isFull() && !waiting.isEmpty()) {
+      // Every other turn is for a caller, whose long lease would otherwise wait behind all others.
+      callersTurn = !callersTurn && !awaitedLeases.isEmpty();
+      LeaseRenewal next = callersTurn ? awaitedLeases.iterator().next() : takeMostUrgent();
+      withdraw(next);
       if (next.isWanted()) {
         unanswered.add(next);
         next.send();
@@ -88,11 +98,11 @@ final class RenewalWindow {
   }
 
   /** Prefers leases that can still be renewed in time, or else each renewal would just miss. */
-  private LeaseRenewal takeNext() {
-    Turn inTime = waiting.ceilingKey(new Turn(clock.nanos() + roundTripNanos * 5 / 4, 0));
-    LeaseRenewal next =
-        Objects.requireNonNull(waiting.remove(inTime == null ? waiting.firstKey() : inTime));
-    turns.remove(next);
-    return next;
+  private LeaseRenewal takeMostUrgent() {
+    var inTime = waiting.ceilingEntry(new Turn(clock.nanos() + roundTripNanos * 5 / 4, 0));
+    var next = inTime == null ? waiting.firstEntry() : inTime;
+    LeaseRenewal lease = next.getValue();
+    waiting.remove(next.getKey());
+    return lease;
   }
 }

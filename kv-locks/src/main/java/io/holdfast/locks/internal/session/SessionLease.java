@@ -488,9 +488,20 @@ public final class SessionLease {
     return abandoned;
   }
 
-  /** Lets the lease expire during a backlog, where a deletion would delay other renewals. */
+  /**
+   * Deletes a lost lease, unless that would delay the renewals of others. The lease then expires
+   * within a TTL, during which {@link #close} still deletes it.
+   */
   private void leaveAfterLoss() {
-    if (leaving != null && session.renewals.hasBacklog()) {
+    if (leaving != null && session.renewals.isFull()) {
+      leaving = session.afterUrgent(ttl(), this::leaveAfterExpiry);
+    } else {
+      leave();
+    }
+  }
+
+  private void leaveAfterExpiry() {
+    if (leaving != null && session.renewals.isFull()) {
       leaving = null;
       gone.complete(true);
     } else {

@@ -131,7 +131,7 @@ class JobThreadsTest {
       time.run();
 
       assertEquals(1, log.lines("Job 'report' is still running"), log.all());
-      assertEquals(1, log.lines("JobThreadsTest.shouldNameTheJob"), "where it is: " + log.all());
+      assertEquals(1, log.lines("JobThreadsTest.shouldLogTheName"), "where it is: " + log.all());
     }
   }
 

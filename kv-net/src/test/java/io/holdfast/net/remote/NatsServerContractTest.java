@@ -86,7 +86,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
   }
 
   @Test
-  void shouldUpdateABucketWhoseSourceHasNoSubjectTransform() throws Exception {
+  void shouldUpdateABucketWhoseSourceHasNoMapping() throws Exception {
     String source = newName();
     String name = newName();
     store().createBucket(BucketConfig.of(source));
@@ -143,7 +143,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
 
   @Override
   @Test
-  public void shouldSignalAResyncWhenTheStartRevisionHasExpired() {
+  public void shouldListAgainWhenHistoryWasLost() {
     abort("a NATS server does not tell which history it dropped");
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Creating, changing, listing and deleting buckets. */
 public interface BucketsContract extends StoreAccess {
   @Test
-  default void shouldReturnTheExistingBucketWhenCreatedAgainWithTheSameConfiguration() {
+  default void shouldReturnABucketThatExistsWithAnEqualConfiguration() {
     BucketConfig config = BucketConfig.of(newName());
     Bucket first = await(store().createBucketAsync(config));
     put(first, "a", "1");
@@ -30,7 +30,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectCreatingAnExistingBucketWithADifferentConfiguration() {
+  default void shouldRefuseABucketThatExistsWithAnotherConfiguration() {
     BucketConfig config = BucketConfig.of(newName());
     await(store().createBucketAsync(config));
 
@@ -50,14 +50,14 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldFailToOpenAMissingBucket() {
+  default void shouldNotOpenABucketThatIsNotThere() {
     String name = newName();
 
     refused(NotFoundException.class, () -> store().bucketAsync(name));
   }
 
   @Test
-  default void shouldRejectInvalidBucketNames() {
+  default void shouldRefuseNamesThatNoBucketCanHave() {
     for (String name : List.of("", "a.b", "a b", "a*", "größe", "x".repeat(300))) {
       refused(InvalidArgumentException.class, () -> store().bucketAsync(name));
       refused(InvalidArgumentException.class, () -> store().deleteBucketAsync(name));
@@ -65,7 +65,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldTrimHistoryImmediatelyWhenTheHistoryLimitIsLowered() {
+  default void shouldApplyALowerHistoryAtOnce() {
     for (int i = 0; i < 5; i++) {
       put("a", "v" + i);
     }
@@ -77,7 +77,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldFailToUpdateAMissingBucket() {
+  default void shouldNotUpdateABucketThatIsNotThere() {
     String name = newName();
 
     refused(NotFoundException.class, () -> store().updateBucketAsync(BucketConfig.of(name)));
@@ -94,7 +94,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldThrowNotFoundFromEveryOperationOnADeletedBucket() {
+  default void shouldReportADeletedBucketFromEveryOperation() {
     Bucket gone = bucket();
     await(store().deleteBucketAsync(gone.name()));
 
@@ -112,7 +112,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRecreateABucketEmptyAndWithAHigherIncarnationNumber() {
+  default void shouldStartARecreatedBucketEmptyWithAHigherIncarnation() {
     put("a", "1");
     long before = await(bucket().statusAsync()).incarnation();
     await(store().deleteBucketAsync(bucket().name()));
@@ -141,7 +141,7 @@ public interface BucketsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReportEntryKeyAndByteCountsInTheBucketStatus() {
+  default void shouldCountWhatABucketKeeps() {
     put("a", "1");
     put("a", "2");
     put("b", "3");

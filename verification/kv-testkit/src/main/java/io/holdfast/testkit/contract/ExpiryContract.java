@@ -39,7 +39,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRemoveAnExpiredKeysHistoryWhenExpiryMarkersAreDisabled() {
+  default void shouldLeaveNoTraceOfAnExpiredKeyWithoutLimitMarkers() {
     assumeKeyTtl();
     putFor(bucket(), "a", SHORT);
 
@@ -50,7 +50,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldWriteAPurgeMarkerOnExpiryWhenExpiryMarkersAreEnabled() {
+  default void shouldLeaveAMarkerOfAnExpiredKeyWithLimitMarkers() {
     assumeKeyTtl();
     Bucket marking = newBucket(settings -> settings.limitMarkerTtl(Duration.ofMinutes(1)));
     putFor(marking, "a", SHORT);
@@ -84,7 +84,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCancelExpiryWhenAKeyIsOverwrittenWithoutATtl() {
+  default void shouldKeepAKeyThatIsWrittenWithoutTimeToLive() {
     assumeKeyTtl();
     putFor(bucket(), "a", SHORT);
     put("a", "stays");
@@ -109,7 +109,7 @@ public interface ExpiryContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAZeroOrNegativeTtl() {
+  default void shouldRefuseATimeToLiveThatIsNone() {
     refused(
         InvalidArgumentException.class,
         () -> bucket().putAsync("a", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ZERO)));

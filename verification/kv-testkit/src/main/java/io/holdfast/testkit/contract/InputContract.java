@@ -32,7 +32,7 @@ public interface InputContract extends StoreAccess {
   String LATE_HALF = "\uDC00half";
 
   @Test
-  default void shouldRejectUnpairedSurrogatesInABucketDescriptionOrMetadata() {
+  default void shouldRefuseBucketsWhoseTextHasNoUtf8Form() {
     for (String text : List.of(HALF_PAIR, LATE_HALF)) {
       refusesBucket(BucketConfig.builder(newName()).description(text).build());
       refusesBucket(BucketConfig.builder(newName()).metadata(Map.of(text, "v")).build());
@@ -42,7 +42,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnOversizedBucketDescriptionOrMetadata() {
+  default void shouldRefuseBucketsWithMoreTextThanIsAllowed() {
     BucketConfig longInBytes =
         BucketConfig.builder(newName()).description("ä".repeat(2_049)).build();
     refusesBucket(longInBytes);
@@ -55,7 +55,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectUnpairedSurrogatesInTransactionConditions() {
+  default void shouldRefuseConditionsWhoseTextHasNoUtf8Form() {
     assumeTransactions();
     for (String text : List.of(HALF_PAIR, LATE_HALF)) {
       refuses(InvalidArgumentException.class, new Condition.KeyAbsent(text));
@@ -72,7 +72,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnOversizedPrefixOrMessageIdInACondition() {
+  default void shouldRefuseConditionsWithMoreTextThanIsAllowed() {
     assumeTransactions();
     refuses(InvalidArgumentException.class, new Condition.OldestUnder("p".repeat(513), 0));
     refuses(InvalidArgumentException.class, new Condition.NewestUnder("ä".repeat(257), 0));
@@ -82,7 +82,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAKeyCountConditionWithALimitBelowOne() {
+  default void shouldRefuseToExpectFewerThanOneKey() {
     assumeTransactions();
     refuses(InvalidArgumentException.class, new Condition.FewerUnder("p", 0));
     refuses(InvalidArgumentException.class, new Condition.FewerUnder("p", -1));
@@ -90,7 +90,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnInvalidLeaseNameAsAKeysOwner() {
+  default void shouldRefuseOwnersThatNoKeyCanHave() {
     assumeTrue(store().capabilities().ownedKeys(), "the store has no owned keys");
     for (String lease : List.of(HALF_PAIR, "a b", "x".repeat(600))) {
       WriteOptions owned = WriteOptions.DEFAULT.ownedBy(new LeaseRef(lease, 1));
@@ -100,7 +100,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectOversizedHeaders() {
+  default void shouldRefuseMoreHeadersThanAMessageCanHave() {
     Headers large = Headers.of("N", "v".repeat(Headers.MAX_BLOCK_BYTES));
 
     refused(
@@ -110,7 +110,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectOversizedHeadersInATransaction() {
+  default void shouldRefuseMoreHeadersThanAMessageCanHaveInATransaction() {
     assumeTransactions();
     Headers large = Headers.of("N", "v".repeat(Headers.MAX_BLOCK_BYTES));
     var marker = new Operation.Delete("a", large, Ttl.NONE);
@@ -122,7 +122,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectReservedHeaderNames() {
+  default void shouldRefuseHeadersThatTellWhatAnEntryIs() {
     for (String name :
         List.of(
             "KV-Operation",
@@ -145,7 +145,7 @@ public interface InputContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectReservedHeaderNamesInATransaction() {
+  default void shouldRefuseHeadersThatTellWhatAnEntryIsInATransaction() {
     assumeTransactions();
     Headers headers = Headers.of("Nats-TTL", "1s");
     for (Operation operation :

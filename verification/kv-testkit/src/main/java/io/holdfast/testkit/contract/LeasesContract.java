@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Keys owned by a lease instance; skipped where the store has none. */
 public interface LeasesContract extends StoreAccess {
   @Test
-  default void shouldReportTheLeaseThatOwnsAKey() {
+  default void shouldTellTheOwnerOfAKey() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
 
@@ -69,7 +69,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReportTheSameOwnerAndRemovalReasonToWatchesAndReads() {
+  default void shouldTellAWatchOfOwnersAndWhyAKeyWentAsAReadDoes() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     var watch = new HeardWatch();
@@ -97,7 +97,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAWriteOwnedByADeletedLease() {
+  default void shouldRefuseAnOwnerThatIsNotAlive() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     await(bucket().deleteAsync("lease"));
@@ -122,7 +122,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldKeepALeaseReferenceValidAfterARenewal() {
+  default void shouldKeepTheInstanceThroughRenewals() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
 
@@ -141,7 +141,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnOldLeaseReferenceAfterTheLeaseIsRecreated() {
+  default void shouldNotTakeARecreatedLeaseForTheOldInstance() {
     assumeOwnedKeys();
     LeaseRef old = lease("lease", Duration.ofMinutes(5));
     await(bucket().deleteAsync("lease"));
@@ -155,7 +155,7 @@ public interface LeasesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDetachAKeyFromItsLeaseWhenOverwrittenWithoutAnOwner() {
+  default void shouldFreeAKeyThatIsWrittenWithoutOwner() {
     assumeOwnedKeys();
     LeaseRef lease = lease("lease", Duration.ofMinutes(5));
     own("a", lease);

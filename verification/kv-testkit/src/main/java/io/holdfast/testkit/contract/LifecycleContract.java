@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 /** Tests closing a store and reading its capabilities. */
 public interface LifecycleContract extends StoreAccess {
   @Test
-  default void shouldProvideANonBlankStoreDescription() {
+  default void shouldSayWhatItIs() {
     assertFalse(store().capabilities().description().isBlank());
   }
 
   @Test
-  default void shouldRejectEveryOperationAfterTheStoreCloses() {
+  default void shouldRefuseEverythingOnceClosed() {
     Bucket closed = bucket();
     put("a", "1");
 
@@ -57,7 +57,7 @@ public interface LifecycleContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCompleteEveryPendingWriteWhenTheStoreCloses() {
+  default void shouldAnswerEverythingThatWasUnderWayWhenClosed() {
     var writes = new ArrayList<CompletionStage<Long>>();
     for (int i = 0; i < 200; i++) {
       writes.add(bucket().putAsync("key-" + i, Bytes.EMPTY, WriteOptions.DEFAULT));

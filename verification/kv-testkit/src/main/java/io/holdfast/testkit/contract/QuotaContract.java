@@ -64,7 +64,7 @@ public interface QuotaContract extends StoreAccess {
   }
 
   @Test
-  default void shouldAllowDeletesPurgesAndShrinkingWritesInAFullStore() {
+  default void shouldEmptyAFullStore() {
     Bucket flat = newBucket(settings -> settings.history(1));
     put(flat, "a", "1");
     put(flat, "b", "long value");
@@ -84,7 +84,7 @@ public interface QuotaContract extends StoreAccess {
   }
 
   @Test
-  default void shouldAllowLeaseRenewalsAndLockHandOversInAFullStore() {
+  default void shouldKeepLeasesAndLocksGoingInAFullStore() {
     assumeTrue(
         store().capabilities().ownedKeys() && store().capabilities().transactions(),
         "the store has no owned keys or no transactions");

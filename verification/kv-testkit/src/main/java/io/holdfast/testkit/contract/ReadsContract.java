@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 /** Reads of one key, of a revision, of a history, and lists at one revision. */
 public interface ReadsContract extends StoreAccess {
   @Test
-  default void shouldReturnEmptyResultsForAKeyThatWasNeverWritten() {
+  default void shouldFindNothingUnderAKeyNeverWritten() {
     assertEquals(Optional.empty(), await(bucket().getAsync("a")));
     assertEquals(List.of(), history(bucket(), "a"));
     assertEquals(Optional.empty(), await(bucket().getRevisionAsync("a", 1)));
   }
 
   @Test
-  default void shouldReturnTheKeyBucketRevisionAndFencingTokenOfAnEntry() {
+  default void shouldDescribeAnEntry() {
     long revision = put("a.b", "1");
 
     Entry entry = await(bucket().getAsync("a.b")).orElseThrow();
@@ -36,7 +36,7 @@ public interface ReadsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReadAWrittenValueAtEveryConsistencyLevel() {
+  default void shouldReadWhatWasWrittenWithEachConsistency() {
     long revision = put("a", "1");
 
     assertEquals("1", valueOf(await(bucket().getAsync("a", Consistency.LINEARIZABLE))));
@@ -57,7 +57,7 @@ public interface ReadsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReturnARevisionOnlyIfItBelongsToTheRequestedKey() {
+  default void shouldReadARevisionOnlyUnderItsOwnKey() {
     long revision = put("a", "1");
 
     assertEquals(Optional.empty(), await(bucket().getRevisionAsync("b", revision)));
@@ -107,7 +107,7 @@ public interface ReadsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldListKeysThatMatchAnyFilterWithoutDuplicates() {
+  default void shouldListWhatMatchesAnyFilterOnce() {
     for (String key : List.of("a", "a.b", "a.b.c", "a.c", "b.b", "ab")) {
       put(key, "1");
     }
@@ -127,7 +127,7 @@ public interface ReadsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectMalformedKeyFilters() {
+  default void shouldRefuseFiltersThatAreNone() {
     for (String filter : List.of("", "a..b", "a.>.b", ".a", "a b")) {
       refused(InvalidArgumentException.class, () -> bucket().keysAsync(filter));
       refused(InvalidArgumentException.class, () -> bucket().entriesAsync("ok", filter));

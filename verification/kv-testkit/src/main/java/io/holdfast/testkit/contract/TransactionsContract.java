@@ -76,7 +76,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEvaluateAConditionOnAKeysRevision() {
+  default void shouldTellWhetherAKeyIsAtARevision() {
     assumeTransactions();
     long first = put("a", "1");
     long marker = await(bucket().deleteAsync("a"));
@@ -87,7 +87,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDistinguishDeletedFromNeverWrittenKeysInConditions() {
+  default void shouldTellWhetherAKeyIsLiveOrHasLeftATrace() {
     assumeTransactions();
     long live = put("live", "1");
     put("dead", "1");
@@ -102,7 +102,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEvaluateAConditionThatAKeyExists() {
+  default void shouldTellWhetherAKeyIsLive() {
     assumeTransactions();
     put("live", "1");
     put("dead", "1");
@@ -114,7 +114,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldHandOverALockKeyToTheOldestWaiterWithALease() {
+  default void shouldHandAKeyToTheOldestOwnedEntryThatWaits() {
     assumeTransactions();
     long birth = put("lease", "1");
     var owner = new LeaseRef("lease", birth);
@@ -145,7 +145,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSkipAWaiterWhoseLeaseHasEndedInAHandOver() {
+  default void shouldHandNothingToALeaseThatHasEnded() {
     assumeTransactions();
     var ended = new LeaseRef("ended", put("ended", "1"));
     var alive = new LeaseRef("alive", put("alive", "1"));
@@ -167,7 +167,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAHandOverThatIsNotTheLastOperation() {
+  default void shouldRefuseAHandOverThatIsNotTheLast() {
     assumeTransactions();
     var handOver = new Operation.HandOver("lock", "q.", Headers.NONE, Ttl.NONE, Ttl.NONE);
     var transaction = Transaction.always().then(handOver).then(Operation.Delete.of("a")).build();
@@ -176,7 +176,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEvaluateConditionsOnTheOldestAndNewestKeyUnderAPrefix() {
+  default void shouldTellTheOldestAndNewestLiveEntryUnderAPrefix() {
     assumeTransactions();
     put("q.3", "1");
     long oldest = put("q.1", "1");
@@ -194,7 +194,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEvaluateAConditionOnTheNumberOfKeysUnderAPrefix() {
+  default void shouldTellWhetherFewerThanSomeLiveKeysAreUnderAPrefix() {
     assumeTransactions();
     put("p.1", "1");
     put("p.2", "1");
@@ -210,7 +210,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldIncludeDeleteMarkersInAConditionOnTheNewestMatchingEntry() {
+  default void shouldTellTheNewestEntryThatMatchesMarkersIncluded() {
     assumeTransactions();
     long first = put("q.a.x", "1");
     put("q.b", "1");
@@ -223,7 +223,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldEvaluateAConditionOnTheBucketsLastRevision() {
+  default void shouldTellTheLastRevisionOfTheBucket() {
     assumeTransactions();
     put("a", "1");
     long last = put("b", "1");
@@ -246,7 +246,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldAcceptTheMaximumNumberOfOperations() {
+  default void shouldTakeAsManyOperationsAsAreAllowed() {
     assumeTransactions();
     var operations = new ArrayList<Operation>();
     for (int i = 0; i < Transaction.MAX_OPERATIONS; i++) {
@@ -259,7 +259,7 @@ public interface TransactionsContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectTransactionsWithInvalidKeysFiltersOrRevisions() {
+  default void shouldRefuseTransactionsThatNameWhatCannotBe() {
     assumeTransactions();
     var put = Operation.Put.of("a", Bytes.EMPTY);
 
@@ -299,7 +299,7 @@ public interface TransactionsContract extends StoreAccess {
 
   /** Lists entries concurrently with transactions. */
   @Test
-  default void shouldNeverExposeAPartialTransactionInAListing() {
+  default void shouldShowNoPartOfATransactionInAList() {
     assumeTransactions();
     var commits = new ArrayList<CompletionStage<Result>>();
     var looks = new ArrayList<CompletionStage<Listing<Entry>>>();

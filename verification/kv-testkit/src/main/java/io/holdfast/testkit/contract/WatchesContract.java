@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Watches: where they begin, what they show, how they end. */
 public interface WatchesContract extends StoreAccess {
   @Test
-  default void shouldDeliverCurrentValuesAndThenUpdates() {
+  default void shouldShowTheNewestOfEachKeyAndThenWhatComes() {
     put("a", "1");
     put("b", "1");
     put("a", "2");
@@ -46,7 +46,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDeliverUpdatesThroughTheDirectCallbackViewOfABucket() {
+  default void shouldDoTheSameForACallerThatNeverBlocks() {
     Bucket direct = bucket().direct();
     var watch = new HeardWatch();
     try (Watch running = direct.watch(WatchOptions.all(), watch)) {
@@ -67,7 +67,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDeliverTheRetainedHistoryWhenRequested() {
+  default void shouldShowEverythingKeptFromHistoryOn() {
     put("a", "1");
     put("b", "1");
     put("a", "2");
@@ -83,7 +83,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSkipExistingEntriesInUpdatesOnlyMode() {
+  default void shouldShowOnlyWhatComesAfterAWatchForUpdates() {
     put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().from(Start.UPDATES));
@@ -95,7 +95,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldStartAtTheRequestedRevision() {
+  default void shouldGoOnFromARevision() {
     put("a", "1");
     long second = put("b", "1");
     put("a", "2");
@@ -104,7 +104,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSkipEntriesBeforeAFutureStartRevision() {
+  default void shouldWaitForARevisionThatIsYetToCome() {
     long last = put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().from(Start.from(last + 2)));
@@ -117,13 +117,13 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSignalEndOfInitialDataForAnEmptyBucket() {
+  default void shouldTellThatNothingIsThereYet() {
     heard(watch(WatchOptions.all()), "synced");
     heard(watch(WatchOptions.key("a")), "synced");
   }
 
   @Test
-  default void shouldDeliverEntriesThatMatchAnyFilterWithoutDuplicates() {
+  default void shouldShowWhatMatchesAnyFilterOnce() {
     for (String key : List.of("a.b", "a.c", "b.b", "a.b.c", "ab")) {
       put(key, "1");
     }
@@ -134,7 +134,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldOmitDeleteAndPurgeMarkersWhenRequested() {
+  default void shouldLeaveMarkersOutWhenAsked() {
     put("a", "1");
     put("b", "1");
     await(bucket().deleteAsync("a"));
@@ -148,7 +148,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldOmitValuesWhenRequested() {
+  default void shouldLeaveValuesOutWhenAsked() {
     put("a", "1");
 
     HeardWatch watch = watch(WatchOptions.all().withoutValues());
@@ -157,7 +157,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDistinguishDeleteMarkersFromPurgeMarkers() {
+  default void shouldShowMarkersWithTheirKind() {
     put("a", "1");
     put("b", "1");
     await(bucket().deleteAsync("a"));
@@ -186,7 +186,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDeliverTheLatestValueAfterABurstOfUpdates() {
+  default void shouldEndAtTheNewestValueHoweverManyWereLeftOut() {
     HeardWatch watch = watch(WatchOptions.all());
     long last = 0;
     for (int i = 0; i < 200; i++) {
@@ -200,7 +200,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldStartWithTheLatestAcknowledgedWrite() {
+  default void shouldSeeEveryWriteAcknowledgedBeforeIt() {
     for (int i = 0; i < 20; i++) {
       put("a", "v" + i);
       HeardWatch watch = watch(WatchOptions.key("a"));
@@ -211,7 +211,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldReportTheLastDeliveredRevision() {
+  default void shouldTellHowFarItHasCome() {
     var heard = new HeardWatch();
     try (Watch watch = bucket().watch(WatchOptions.all(), heard)) {
       long last = put("a", "1");
@@ -222,7 +222,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldNotCallTheListenerAfterTheWatchCloses() {
+  default void shouldCallNobodyOnceClosed() {
     var closed = new HeardWatch();
     Watch watch = bucket().watch(WatchOptions.all(), closed);
     eventually("the watch is in sync", () -> closed.heard().contains("synced"));
@@ -238,7 +238,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldStopDeliveringWhenTheListenerClosesItsWatch() {
+  default void shouldMakeTheCallThatClosesAWatchItsLast() {
     for (int i = 0; i < 5; i++) {
       put("key-" + i, "1");
     }
@@ -265,7 +265,7 @@ public interface WatchesContract extends StoreAccess {
   /** Two keys always change together, so they must be equal whenever the watch has caught up. */
   @Test
   @Tag("G4")
-  default void shouldNeverSignalCaughtUpInTheMiddleOfATransaction() {
+  default void shouldTellOfAWholeStateOnlyWithAllOfATransaction() {
     assumeTransactions();
     int changes = 200;
     var last = new ConcurrentHashMap<String, String>();
@@ -303,7 +303,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldContinueDeliveringAfterTheListenerThrows() {
+  default void shouldGoOnWhenAListenerFails() {
     var heard = new HeardWatch();
     WatchListener failing =
         entry -> {
@@ -320,7 +320,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldDeliverAllInitialEntriesEvenIfTheListenerThrowsAnError() {
+  default void shouldFinishAListingWhoseListenerFailsWithAnError() {
     put("a", "1");
     put("b", "1");
     var heard = new HeardWatch();
@@ -346,7 +346,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCloseWithNotFoundWhenTheBucketIsDeleted() {
+  default void shouldTellWhenTheBucketIsDeleted() {
     HeardWatch watch = watch(WatchOptions.all());
     eventually("the watch is in sync", () -> watch.heard().contains("synced"));
 
@@ -357,7 +357,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCloseWithNotFoundWhenTheBucketDoesNotExist() {
+  default void shouldTellWhenThereIsNoBucketToWatch() {
     await(store().deleteBucketAsync(bucket().name()));
 
     HeardWatch watch = watch(WatchOptions.all());
@@ -368,7 +368,7 @@ public interface WatchesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldSignalAResyncWhenTheStartRevisionHasExpired() {
+  default void shouldListAgainWhenHistoryWasLost() {
     Bucket aging = newBucket(settings -> settings.ttl(Duration.ofSeconds(1)));
     put(aging, "a", "1");
     eventually("the key expires", () -> await(aging.keysAsync()).items().isEmpty());

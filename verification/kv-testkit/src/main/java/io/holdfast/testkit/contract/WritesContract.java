@@ -39,7 +39,7 @@ public interface WritesContract extends StoreAccess {
           "half\uD83D");
 
   @Test
-  default void shouldNumberRevisionsConsecutivelyAcrossAllKeysOfABucket() {
+  default void shouldCountRevisionsOverTheWholeBucket() {
     assertEquals(1, put("a", "1"));
     assertEquals(2, put("b", "1"));
     assertEquals(3, put("a", "2"));
@@ -72,7 +72,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectCreatingAKeyThatAlreadyExists() {
+  default void shouldCreateOnlyWhatIsNotLive() {
     long revision = create("a", "1");
 
     refused(AlreadyExistsException.class, () -> creating("a", "2"));
@@ -83,7 +83,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldCreateAKeyAgainAfterADeleteOrPurge() {
+  default void shouldCreateOverMarkers() {
     create("a", "1");
     await(bucket().deleteAsync("a"));
     create("a", "2");
@@ -111,14 +111,14 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnUpdateOfAMissingKey() {
+  default void shouldNotUpdateWhatIsNotThere() {
     refused(
         WrongRevisionException.class,
         () -> bucket().updateAsync("a", Bytes.utf8("1"), 7, WriteOptions.DEFAULT));
   }
 
   @Test
-  default void shouldAddADeleteMarkerToTheHistoryOnDelete() {
+  default void shouldLeaveAMarkerOnDelete() {
     put("a", "1");
 
     assertEquals(2, await(bucket().deleteAsync("a")));
@@ -168,7 +168,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldUpdateADeletedKeyAtTheRevisionOfItsDeleteMarker() {
+  default void shouldCountAMarkerAsTheNewestRevision() {
     put("a", "1");
     long marker = await(bucket().deleteAsync("a"));
 
@@ -191,7 +191,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectPutsToAFullBucketUntilAPurgeFreesSpace() {
+  default void shouldRefuseGrowthOfAFullBucketAndStillDelete() {
     Bucket full = newBucket(settings -> settings.maxBytes(2_000));
     put(full, "a", "x".repeat(1_500));
 
@@ -205,7 +205,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectInvalidKeys() {
+  default void shouldRefuseKeysThatCannotBeStored() {
     for (String key : BAD_KEYS) {
       refused(InvalidArgumentException.class, () -> bucket().getAsync(key));
       refused(InvalidArgumentException.class, () -> bucket().historyAsync(key));
@@ -218,7 +218,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldAcceptNonAsciiKeys() {
+  default void shouldKeepKeysOfOtherScripts() {
     put("größe.鍵.a=b/c", "1");
 
     assertEquals("1", text("größe.鍵.a=b/c"));
@@ -226,7 +226,7 @@ public interface WritesContract extends StoreAccess {
   }
 
   @Test
-  default void shouldRejectAnExpectedRevisionBelowOne() {
+  default void shouldRefuseToExpectARevisionBelowOne() {
     put("a", "1");
 
     for (long revision : new long[] {0, -1, Long.MIN_VALUE}) {

@@ -195,6 +195,8 @@ abstract class LocksContract {
   /** Its threads end, so that it renews nothing any more and gives nothing back. */
   @Test
   void shouldHandOverTheLockOfADeadClient() throws Exception {
+    // On plain NATS, the first client sets the bucket's TTL, which must suit the other tests too.
+    bob.mutex(name).acquire(LONG).close();
     var threads = ThreadScheduler.create("dead");
     var dead = Locks.on(store(), LocksOptions.on(threads).leaseTtl(TTL));
     var held = dead.mutex(name).acquire(LONG);

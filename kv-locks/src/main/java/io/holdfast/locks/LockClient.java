@@ -1,8 +1,11 @@
 package io.holdfast.locks;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Listing;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.internal.barrier.CountedLatch;
@@ -25,15 +28,18 @@ import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.shared.QueuedReadWriteLock;
 import io.holdfast.locks.internal.shared.QueuedSemaphore;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,8 +129,29 @@ final class LockClient implements Locks {
   public CompletableFuture<LockStatus> statusAsync(String name) {
     var keys = LockKeys.of(name);
     return session.requestAsync(
-        bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
-        found -> new LockListing(found).status(name));
+        bucket -> holderAndTickets(bucket, keys), found -> new LockListing(found).status(name));
+  }
+
+  /** During concurrent writes, a listing on nats-server 2.9.10 can omit a key that a get finds. */
+  private CompletionStage<Listing<Entry>> holderAndTickets(Bucket bucket, LockKeys keys) {
+    return bucket
+        .entriesAsync(keys.lock(), keys.tickets())
+        .thenCompose(
+            found ->
+                !session.isPlain()
+                        || found.items().stream().anyMatch(entry -> entry.key().equals(keys.lock()))
+                    ? CompletableFuture.completedStage(found)
+                    : bucket
+                        .getAsync(keys.lock())
+                        .thenApply(lock -> lock.map(entry -> with(found, entry)).orElse(found)));
+  }
+
+  private static Listing<Entry> with(Listing<Entry> found, Entry entry) {
+    return new Listing<>(
+        Stream.concat(found.items().stream(), Stream.of(entry))
+            .sorted(Comparator.comparingLong(Entry::revision))
+            .toList(),
+        Math.max(found.revision(), entry.revision()));
   }
 
   @Override

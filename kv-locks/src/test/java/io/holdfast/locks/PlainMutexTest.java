@@ -16,6 +16,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
+import io.holdfast.kv.Listing;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.testkit.simulation.FaultPlan;
@@ -187,6 +188,21 @@ class PlainMutexTest {
     var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), contention);
 
     assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
+  }
+
+  @Test
+  void shouldReportTheHolderWhenAListingOmitsTheLockKey() {
+    Interceptor omission =
+        (method, arguments) ->
+            method.equals("entriesAsync")
+                ? CompletableFuture.completedFuture(new Listing<Entry>(List.of(), 0))
+                : null;
+    var locks =
+        locksOn(intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), omission));
+    var held = get(locks.mutex("a").acquireAsync(TTL));
+
+    assertEquals(held.token(), get(locks.statusAsync("a")).holder().orElseThrow().token());
+    assertEquals(Optional.empty(), get(locks.statusAsync("b")).holder());
   }
 
   @Test

@@ -114,6 +114,7 @@ abstract class LocksContract {
     var inside = new AtomicInteger();
     var tokens = Collections.synchronizedList(new ArrayList<FencingToken>());
     var all = new ArrayList<CompletableFuture<?>>();
+    var firstFailure = new CompletableFuture<Void>();
     for (int i = 0; i < 10; i++) {
       for (Locks locks : List.of(alice, bob, carol)) {
         var visit =
@@ -127,10 +128,18 @@ abstract class LocksContract {
                       return locks.statusAsync(name).thenCompose(seen -> leave(held, seen, inside));
                     });
         all.add(visit);
+        var unused =
+            visit.exceptionally(
+                error -> {
+                  firstFailure.completeExceptionally(error);
+                  return null;
+                });
       }
     }
 
-    all.forEach(each -> Eventually.within(LONG, each));
+    // A visit that fails keeps the lock, so the timeouts of the others would hide its error.
+    var finished = CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+    Eventually.within(LONG, CompletableFuture.anyOf(firstFailure, finished));
 
     assertEquals(30, tokens.size());
     assertEquals(tokens.stream().sorted().distinct().toList(), tokens);

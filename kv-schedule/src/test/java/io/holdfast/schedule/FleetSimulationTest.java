@@ -81,7 +81,7 @@ class FleetSimulationTest {
   @Test
   @Tag("extended")
   void shouldProduceTheSameTraceForTheSameSeed() {
-    for (long seed = 1; seed <= 2; seed++) {
+    for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "seed " + seed);
     }
   }

@@ -64,7 +64,7 @@ class MutexSimulationTest {
   @Test
   @Tag("extended")
   void shouldReplayTheSameScheduleForASeed() {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= 20; seed++) {
       assertEquals(trace(seed), trace(seed), "trace of seed " + seed);
     }
   }

@@ -75,6 +75,7 @@ public final class Session implements Supervisor.Client {
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
+  final LateRenewalWarning lateWarning;
   private final KeyValueStore store;
 
   private final Supervisor supervisor;
@@ -112,6 +113,7 @@ public final class Session implements Supervisor.Client {
     this.margin = margin(options.leaseTtl());
     this.mailbox = supervisor.mailbox();
     this.renewals = new RenewalWindow(clock);
+    this.lateWarning = new LateRenewalWarning(clock);
     this.requests = new OpenRequests(clock);
     this.reports = new LeaseStatusReporter(scheduler);
     this.reachability = new StoreReachability(clock);

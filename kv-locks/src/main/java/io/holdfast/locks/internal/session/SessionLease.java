@@ -9,7 +9,6 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Backoff;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LeaseStatus;
@@ -310,10 +309,7 @@ public final class SessionLease {
     long riskyNanos = riskyNanos();
     if (left <= riskyNanos && !atRisk) {
       atRisk = true;
-      log.warn(
-          "Renewals of lease {} are late: it will be lost in {} unless one is confirmed",
-          record.key(),
-          DurationText.display(Duration.ofNanos(left)));
+      session.lateWarning.report(record.key(), Duration.ofNanos(left));
       session.events.late();
       List.copyOf(listeners).forEach(LeaseListener::atRisk);
     }

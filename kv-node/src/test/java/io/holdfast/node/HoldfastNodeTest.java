@@ -61,6 +61,7 @@ class HoldfastNodeTest {
         var lines =
             new BufferedReader(
                 new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
+      client.setSoTimeout(30_000);
       lines.readLine();
       String hello = "CONNECT {\"verbose\":false,\"protocol\":1}\r\nPING\r\n";
       client.getOutputStream().write(hello.getBytes(StandardCharsets.UTF_8));

@@ -57,6 +57,7 @@ public final class NatsServer implements AutoCloseable {
 
   private final ServerOptions options;
   private final EventLoopGroup loops;
+  private final AcceptedChannels accepted;
   private final Channel listener;
   private final ServerInfoProvider serverInfo;
   private final Clients clients;
@@ -69,6 +70,7 @@ public final class NatsServer implements AutoCloseable {
   private NatsServer(
       ServerOptions options,
       EventLoopGroup loops,
+      AcceptedChannels accepted,
       Channel listener,
       ServerInfoProvider serverInfo,
       Clients clients,
@@ -78,6 +80,7 @@ public final class NatsServer implements AutoCloseable {
       ServerListener events) {
     this.options = options;
     this.loops = loops;
+    this.accepted = accepted;
     this.listener = listener;
     this.serverInfo = serverInfo;
     this.clients = clients;
@@ -163,6 +166,7 @@ public final class NatsServer implements AutoCloseable {
     var clients = new Clients(serverInfo);
     var pipeline =
         new NatsPipeline(options.connectionLimits(), router, clients, events, gate, tls::current);
+    var accepted = new AcceptedChannels(loops.next());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -170,6 +174,7 @@ public final class NatsServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .handler(accepted)
             .childHandler(pipeline)
             .bind(listen.socket())
             .awaitUninterruptibly();
@@ -186,7 +191,16 @@ public final class NatsServer implements AutoCloseable {
     serverInfo.boundTo(address);
     warnOfInboxReaders(options.access());
     return new NatsServer(
-        options, loops, bound.channel(), serverInfo, clients, gate, tls, jetStream, events);
+        options,
+        loops,
+        accepted,
+        bound.channel(),
+        serverInfo,
+        clients,
+        gate,
+        tls,
+        jetStream,
+        events);
   }
 
   /**
@@ -314,9 +328,9 @@ public final class NatsServer implements AutoCloseable {
     }
     jetStream.close();
     if (orderly) {
-      // Notify clients first, because shutting down an event loop closes its channels.
       clients.dismissAll(Duration.ofSeconds(CLOSE_SECONDS));
     }
+    accepted.closeAll().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     shutDown(loops);
     gate.close();
     events.closed();

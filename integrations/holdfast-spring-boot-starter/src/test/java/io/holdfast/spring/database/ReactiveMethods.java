@@ -16,6 +16,12 @@ class ReactiveMethods {
   }
 
   @DistributedLock("#{#name}")
+  @Transactional(noRollbackFor = Throwable.class)
+  public Mono<Void> committedOnFailure(String name, Mono<Void> work) {
+    return work;
+  }
+
+  @DistributedLock("#{#name}")
   public <T> Mono<T> locked(String name, Mono<T> work) {
     return work;
   }

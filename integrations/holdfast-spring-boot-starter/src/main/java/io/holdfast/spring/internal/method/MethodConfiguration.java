@@ -92,10 +92,8 @@ public class MethodConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TransactionAdvice holdfastTransactionAdvice(
-        ObjectProvider<HoldfastProperties> provider) {
-      return new TransactionAdvice(
-          SingletonSupplier.of(() -> provider.getObject().leaseTtl())::obtain);
+    static TransactionAdvice holdfastTransactionAdvice() {
+      return new TransactionAdvice();
     }
   }
 

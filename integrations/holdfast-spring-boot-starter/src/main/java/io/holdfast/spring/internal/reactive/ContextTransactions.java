@@ -3,10 +3,7 @@ package io.holdfast.spring.internal.reactive;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.OpenTransactions;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
@@ -51,56 +48,33 @@ final class ContextTransactions {
       }
       var guard = new Guard(open.begin(), manager.isCurrentTransactionReadOnly());
       manager.registerSynchronization(guard);
-      context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.add(guard));
+      TransactionScope.markGuarded(context);
       return guard.transaction;
     }
   }
 
-  /**
-   * The guards within an outermost transaction. If that is cancelled while another has suspended
-   * it, Spring rolls both back at once and calls their synchronizations early or never.
-   */
-  static final class Pipeline {
-    private final List<Guard> guards = new CopyOnWriteArrayList<>();
-
-    private void add(Guard guard) {
-      guards.removeIf(each -> each.ended);
-      guards.add(guard);
-    }
-
-    /** Ends the guards without Spring if necessary, giving a commit in progress time to finish. */
-    void cancel(Duration grace) {
-      if (guards.stream().noneMatch(guard -> guard.suspended)) {
-        return;
-      }
-      for (Guard guard : guards) {
-        guard.detached = true;
-        Duration delay = guard.transaction.isCommitting() ? grace : Duration.ZERO;
-        Mono.delay(delay).then(Mono.defer(guard::end)).subscribe();
-      }
-    }
+  /** Makes the commit of the pipeline's transaction fail, so that it rolls back. */
+  static Mono<Void> refuseCommit() {
+    var refusal =
+        new TransactionSynchronization() {
+          @Override
+          public Mono<Void> beforeCommit(boolean readOnly) {
+            return Mono.error(TransactionScope.cancellation());
+          }
+        };
+    return TransactionSynchronizationManager.forCurrentTransaction()
+        .filter(TransactionSynchronizationManager::isSynchronizationActive)
+        .doOnNext(manager -> manager.registerSynchronization(refusal))
+        .then();
   }
 
   private static final class Guard implements TransactionSynchronization {
     private final GuardedTransaction transaction;
     private final boolean readOnly;
-    private volatile boolean suspended;
-    private volatile boolean detached;
-    private volatile boolean ended;
 
     Guard(GuardedTransaction transaction, boolean readOnly) {
       this.readOnly = readOnly;
       this.transaction = transaction;
-    }
-
-    @Override
-    public Mono<Void> suspend() {
-      return Mono.fromRunnable(() -> suspended = true);
-    }
-
-    @Override
-    public Mono<Void> resume() {
-      return Mono.fromRunnable(() -> suspended = false);
     }
 
     @Override
@@ -116,12 +90,11 @@ final class ContextTransactions {
 
     @Override
     public Mono<Void> afterCompletion(int status) {
-      return Mono.defer(() -> detached && status != STATUS_COMMITTED ? Mono.empty() : end());
+      return Mono.defer(this::end);
     }
 
     /** Does not wait for the release, which would keep a connection while the store is down. */
     private Mono<Void> end() {
-      ended = true;
       for (Grant grant : transaction.end()) {
         CompletableFuture<?> unused = grant.exitAsync();
       }

@@ -5,7 +5,6 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
@@ -41,17 +40,6 @@ public final class TransactionAdvice implements BeanPostProcessor {
     REACTIVE
   }
 
-  private final Supplier<Duration> grace;
-
-  /**
-   * Creates the post-processor.
-   *
-   * @param grace how long a commit may take once Spring can no longer report its end
-   */
-  public TransactionAdvice(Supplier<Duration> grace) {
-    this.grace = grace;
-  }
-
   /** Returns whether an invocation runs in its own reactive transaction advice. */
   public static boolean covers(MethodInvocation invocation) {
     return ((ProxyMethodInvocation) invocation).getUserAttribute(STATE) == State.REACTIVE;
@@ -66,9 +54,9 @@ public final class TransactionAdvice implements BeanPostProcessor {
     }
     if (bean instanceof Advised proxy && !proxy.isFrozen()) {
       for (Advisor advisor : proxy.getAdvisors()) {
-        if (advisor.getAdvice() instanceof TransactionInterceptor) {
-          proxy.addAdvisor(proxy.indexOf(advisor), advisor(this::outside));
-          proxy.addAdvisor(proxy.indexOf(advisor) + 1, advisor(TransactionAdvice::inside));
+        if (advisor.getAdvice() instanceof TransactionInterceptor spring) {
+          proxy.addAdvisor(proxy.indexOf(advisor), advisor(TransactionAdvice::outside));
+          proxy.addAdvisor(proxy.indexOf(advisor) + 1, advisor(call -> inside(call, spring)));
         }
       }
     }
@@ -86,7 +74,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
     return new DefaultPointcutAdvisor(reactive, advice);
   }
 
-  private @Nullable Object outside(MethodInvocation intercepted) throws Throwable {
+  private static @Nullable Object outside(MethodInvocation intercepted) throws Throwable {
     var invocation = (ProxyMethodInvocation) intercepted;
     invocation.setUserAttribute(STATE, State.UNKNOWN);
     Object result = invocation.invocableClone().proceed();
@@ -99,42 +87,45 @@ public final class TransactionAdvice implements BeanPostProcessor {
         invocation, around(() -> ContextCalls.proceed(null, invocation.invocableClone())));
   }
 
-  private static @Nullable Object inside(MethodInvocation invocation) throws Throwable {
+  private static @Nullable Object inside(MethodInvocation invocation, TransactionInterceptor spring)
+      throws Throwable {
     if (!covers(invocation)) {
       ((ProxyMethodInvocation) invocation).setUserAttribute(STATE, State.IMMEDIATE);
       return invocation.proceed();
     }
     Object bean = invocation.getThis();
-    Method method =
-        AopUtils.getMostSpecificMethod(
-            invocation.getMethod(), bean == null ? null : AopUtils.getTargetClass(bean));
-    return asResultOf(
-        invocation,
+    Class<?> type = bean == null ? null : AopUtils.getTargetClass(bean);
+    Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
+    Flux<Object> work =
         Flux.deferContextual(
             context -> {
               Call call = ContextCalls.get(context);
               return admit(Call.of(method, call), join(context))
                   .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)));
-            }));
+            });
+    Mono<Void> ensureRollback =
+        Mono.defer(
+            () ->
+                commitsOnCancellation(spring, invocation.getMethod(), type)
+                    ? ContextTransactions.refuseCommit()
+                    : Mono.empty());
+    return asResultOf(invocation, TransactionScope.body(work, ensureRollback));
+  }
+
+  /** A cancelled transaction rolls back even if the method's rules commit on exceptions. */
+  private static boolean commitsOnCancellation(
+      TransactionInterceptor spring, Method method, @Nullable Class<?> type) {
+    var source = spring.getTransactionAttributeSource();
+    var rules = source == null ? null : source.getTransactionAttribute(method, type);
+    return rules != null && !rules.rollbackOn(TransactionScope.cancellation());
   }
 
   private static Object asResultOf(MethodInvocation invocation, Flux<Object> work) {
     return invocation.getMethod().getReturnType() == Mono.class ? Mono.fromDirect(work) : work;
   }
 
-  private <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
-    return Flux.deferContextual(
-            context -> {
-              Flux<T> work = Flux.from(transaction.get());
-              if (context.hasKey(ContextTransactions.Pipeline.class)) {
-                return work;
-              }
-              var pipeline = new ContextTransactions.Pipeline();
-              return work.contextWrite(
-                      inner -> inner.put(ContextTransactions.Pipeline.class, pipeline))
-                  .doOnCancel(() -> pipeline.cancel(grace.get()));
-            })
-        .contextWrite(ContextCalls.capture());
+  private static <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
+    return TransactionScope.around(transaction).contextWrite(ContextCalls.capture());
   }
 
   /** Makes the pipeline's transaction depend on the grants around it. */
@@ -178,7 +169,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
                 "cannot fence '" + grant.name() + "': add Spring's R2DBC support"));
   }
 
-  private final class Operator implements TransactionalOperator {
+  private static final class Operator implements TransactionalOperator {
     private final TransactionalOperator delegate;
 
     Operator(TransactionalOperator delegate) {
@@ -196,12 +187,14 @@ public final class TransactionAdvice implements BeanPostProcessor {
       return around(() -> delegate.execute(status -> joined(() -> action.doInTransaction(status))));
     }
 
-    private <T> Flux<T> joined(Supplier<Publisher<T>> work) {
-      return Flux.deferContextual(
-          context -> {
-            join(context);
-            return work.get();
-          });
+    private static <T> Flux<T> joined(Supplier<Publisher<T>> work) {
+      Flux<T> joined =
+          Flux.deferContextual(
+              context -> {
+                join(context);
+                return work.get();
+              });
+      return TransactionScope.body(joined, Mono.empty());
     }
   }
 }

@@ -1,0 +1,193 @@
+package io.holdfast.spring.database;
+
+import static io.holdfast.spring.database.Access.R2DBC;
+import static io.holdfast.spring.database.Access.REACTIVE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.spring.Applications;
+import io.r2dbc.pool.ConnectionPool;
+import io.r2dbc.pool.PoolMetrics;
+import io.r2dbc.spi.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A cancelled reactive transaction must roll back and return its connection. */
+class CancellationTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final ConnectionPool POOL = Bank.CONTEXT.getBean(ConnectionPool.class);
+  private static final PoolMetrics METRICS = POOL.getMetrics().orElseThrow();
+
+  @Test
+  void shouldRollBackIfCancelledWhileANewTransactionWaitsForAConnection() throws Exception {
+    String name = open("cancelled-at-begin");
+    var ran = new AtomicBoolean();
+    List<Connection> others = borrowAllButOne();
+    try {
+      Mono<Void> inner = R2DBC.newTransaction(Mono.fromRunnable(() -> ran.set(true)));
+      var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
+      Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
+      call.cancel(false);
+    } finally {
+      giveBack(others);
+    }
+
+    assertRolledBack(name);
+    assertFalse(ran.get());
+  }
+
+  @Test
+  void shouldRollBackIfANewTransactionTimesOutWhileItWaitsForAConnection() throws Exception {
+    String name = open("timed-out-at-begin");
+    var timeout = new CompletableFuture<Boolean>();
+    List<Connection> others = borrowAllButOne();
+    CompletableFuture<Void> call;
+    try {
+      Mono<Void> inner =
+          R2DBC
+              .newTransaction(Mono.empty())
+              .timeout(Mono.fromFuture(timeout), Mono.error(new QueryTimeoutException("too slow")));
+      call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
+      Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
+      timeout.complete(true);
+    } finally {
+      giveBack(others);
+    }
+
+    assertThrows(ExecutionException.class, () -> call.get(30, TimeUnit.SECONDS));
+    assertRolledBack(name);
+  }
+
+  @Test
+  void shouldResumeATransactionIfTheNewOneTimesOutAndThePoolStaysEmpty() throws Exception {
+    String name = open("pool-stays-empty");
+    List<Connection> others = borrowAllButOne();
+    try {
+      Mono<Void> inner =
+          R2DBC.newTransaction(Mono.empty()).timeout(Duration.ofMillis(50), Mono.empty());
+
+      REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).block(TIMEOUT);
+
+      assertEquals(1, Bank.balance(name));
+      assertEquals(0, METRICS.pendingAcquireSize());
+    } finally {
+      giveBack(others);
+    }
+    Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
+  }
+
+  @Test
+  void shouldReturnEveryConnectionIfCancelledInNestedTransactions() throws Exception {
+    String name = open("cancelled-when-nested");
+    var written = new CompletableFuture<Void>();
+    Mono<Void> work = R2DBC.newTransaction(R2DBC.newTransaction(writeAndHang(name, written)));
+    var call = REACTIVE.fencedTransaction(name, R2DBC.transaction(work)).toFuture();
+    written.get(30, TimeUnit.SECONDS);
+
+    call.cancel(false);
+
+    assertRolledBack(name);
+  }
+
+  @Test
+  void shouldRollBackACancelledTransactionThatCommitsOnExceptions() throws Exception {
+    String name = open("cancelled-without-rollback-rule");
+    var written = new CompletableFuture<Void>();
+    var call = REACTIVE.committedOnFailure(name, writeAndHang(name, written)).toFuture();
+    written.get(30, TimeUnit.SECONDS);
+
+    call.cancel(false);
+
+    assertRolledBack(name);
+  }
+
+  @Test
+  void shouldRollBackIfTheSubscriberTakesPartOfAFlux() throws Exception {
+    String name = open("cancelled-flux");
+    Flux<Integer> endless =
+        REACTIVE
+            .fencedTransaction(name, R2DBC.increment(name, 0))
+            .thenMany(Flux.range(0, Integer.MAX_VALUE));
+
+    var operator = Bank.CONTEXT.getBean(TransactionalOperator.class);
+    assertEquals(
+        List.of(0, 1), operator.transactional(endless).take(2).collectList().block(TIMEOUT));
+
+    assertRolledBack(name);
+  }
+
+  @Test
+  void shouldCommitIfTheSubscriberCancelsAfterTheValueOfAMono() throws Exception {
+    String name = open("cancelled-after-value");
+    var operator = Bank.CONTEXT.getBean(TransactionalOperator.class);
+    Mono<Integer> inner = operator.transactional(R2DBC.increment(name, 0).thenReturn(1));
+
+    REACTIVE.fencedTransaction(name, inner.flux().take(1).then()).block(TIMEOUT);
+
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldFinishATransactionInACommitCallbackIfTheSubscriberCancels() throws Exception {
+    String name = open("cancelled-after-commit");
+    var committed = new CompletableFuture<Void>();
+    var cancelled = new CompletableFuture<Void>();
+    var audit =
+        new TransactionSynchronization() {
+          @Override
+          public Mono<Void> afterCommit() {
+            committed.complete(null);
+            return Mono.fromFuture(cancelled).then(R2DBC.newTransaction(R2DBC.increment(name, 1)));
+          }
+        };
+    Mono<Void> register =
+        TransactionSynchronizationManager.forCurrentTransaction()
+            .doOnNext(manager -> manager.registerSynchronization(audit))
+            .then();
+    var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(register)).toFuture();
+    committed.get(30, TimeUnit.SECONDS);
+
+    call.cancel(false);
+    cancelled.complete(null);
+
+    Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
+    assertEquals(2, Bank.balance(name));
+  }
+
+  private static String open(String name) throws Exception {
+    Applications.await("an idle pool", () -> METRICS.acquiredSize() == 0);
+    Bank.open(name);
+    return name;
+  }
+
+  private static Mono<Void> writeAndHang(String name, CompletableFuture<Void> written) {
+    return R2DBC.increment(name, 0).doOnSuccess(none -> written.complete(null)).then(Mono.never());
+  }
+
+  private static List<Connection> borrowAllButOne() {
+    return POOL.create().repeat(METRICS.getMaxAllocatedSize() - 2).collectList().block(TIMEOUT);
+  }
+
+  private static void giveBack(List<Connection> connections) {
+    Flux.fromIterable(connections).concatMap(Connection::close).blockLast(TIMEOUT);
+  }
+
+  /** The next holder needs the lock, the fence's row and the account's row. */
+  private static void assertRolledBack(String name) throws Exception {
+    REACTIVE.fencedTransaction(name, R2DBC.increment(name, 1)).block(TIMEOUT);
+    assertEquals(1, Bank.balance(name));
+    Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
+  }
+}

@@ -14,6 +14,7 @@ import io.holdfast.net.connection.Clients;
 import io.holdfast.net.connection.NatsPipeline;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.connection.internal.AcceptedChannels;
 import io.holdfast.net.jetstream.JetStream;
 import io.holdfast.net.tls.TlsOptions;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,4 +1,4 @@
-/** Flow control of client connections. Not API. */
+/** Flow control and tracking of client connections. Not API. */
 @NullMarked
 package io.holdfast.net.connection.internal;
 

@@ -1,6 +1,7 @@
 package io.holdfast.net.http.internal;
 
 import io.holdfast.net.ListenAddress;
+import io.holdfast.net.connection.internal.AcceptedChannels;
 import io.holdfast.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -26,6 +27,7 @@ public final class HttpListener implements AutoCloseable {
   private static final long CLOSE_SECONDS = 2;
 
   private final EventLoopGroup loop;
+  private final AcceptedChannels accepted;
   private final Channel channel;
 
   /** Creates the handler of each connection. */
@@ -35,8 +37,9 @@ public final class HttpListener implements AutoCloseable {
     ChannelHandler create(boolean tooMany);
   }
 
-  private HttpListener(EventLoopGroup loop, Channel channel) {
+  private HttpListener(EventLoopGroup loop, AcceptedChannels accepted, Channel channel) {
     this.loop = loop;
+    this.accepted = accepted;
     this.channel = channel;
   }
 
@@ -56,11 +59,13 @@ public final class HttpListener implements AutoCloseable {
       @Nullable Supplier<ServerTls> tls,
       Handlers handlers) {
     var loop = eventLoop();
+    var accepted = new AcceptedChannels(loop.next());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
+            .handler(accepted)
             .childHandler(new Pipeline(maxConnections, tls, handlers))
             .bind(address.socket())
             .awaitUninterruptibly();
@@ -68,7 +73,7 @@ public final class HttpListener implements AutoCloseable {
       shutDown(loop);
       throw address.refusal(bound.cause());
     }
-    return new HttpListener(loop, bound.channel());
+    return new HttpListener(loop, accepted, bound.channel());
   }
 
   /** Returns the bound address, including the actual port. */
@@ -85,6 +90,7 @@ public final class HttpListener implements AutoCloseable {
   @Override
   public void close() {
     channel.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+    accepted.closeAll().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     shutDown(loop);
   }
 

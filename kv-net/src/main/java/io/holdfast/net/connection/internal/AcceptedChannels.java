@@ -1,4 +1,4 @@
-package io.holdfast.net.server;
+package io.holdfast.net.connection.internal;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,13 +9,13 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 
 /**
- * Tracks a listener's open connections, so that the server can close them itself. An event loop
- * that shuts down without a quiet period can end and leave its channels open.
+ * Tracks a listener's open connections, so that the server can close them itself. Netty's event
+ * loop leaves its channels open if a shutdown without a quiet period begins while it runs tasks.
  */
-final class AcceptedChannels extends ChannelInboundHandlerAdapter {
+public final class AcceptedChannels extends ChannelInboundHandlerAdapter {
   private final ChannelGroup open;
 
-  AcceptedChannels(EventExecutor executor) {
+  public AcceptedChannels(EventExecutor executor) {
     this.open = new DefaultChannelGroup(executor);
   }
 
@@ -26,7 +26,7 @@ final class AcceptedChannels extends ChannelInboundHandlerAdapter {
   }
 
   /** Closes every connection. The listener must be closed first. */
-  Future<Void> closeAll() {
+  public Future<Void> closeAll() {
     return open.close();
   }
 }

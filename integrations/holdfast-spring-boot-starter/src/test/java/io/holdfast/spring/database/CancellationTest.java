@@ -40,6 +40,7 @@ class CancellationTest {
       var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
       Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
       call.cancel(false);
+      Applications.await("the end of the wait", () -> METRICS.pendingAcquireSize() == 0);
     } finally {
       giveBack(others);
     }
@@ -84,6 +85,70 @@ class CancellationTest {
       assertEquals(0, METRICS.pendingAcquireSize());
     } finally {
       giveBack(others);
+    }
+    Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
+  }
+
+  @Test
+  void shouldRollBackAStatementThatIsSentAfterTheCancellation() throws Exception {
+    String name = open("late-statement");
+    var started = new CompletableFuture<Void>();
+    var cancelled = new CompletableFuture<Void>();
+    // Cancellation does not reach this statement, as if another thread were just sending it.
+    Mono<Void> late =
+        Mono.fromFuture(cancelled)
+            .then(R2DBC.pause(Duration.ofMillis(50)))
+            .then(R2DBC.write(name, 7, 0))
+            .doFirst(() -> started.complete(null))
+            .cache();
+    var call = REACTIVE.fencedTransaction(name, late).toFuture();
+    started.get(30, TimeUnit.SECONDS);
+
+    call.cancel(false);
+    cancelled.complete(null);
+
+    late.block(TIMEOUT);
+    assertRolledBack(name);
+  }
+
+  @Test
+  void shouldKeepTheOuterWorkIfASavepointIsCancelled() throws Exception {
+    String name = open("cancelled-savepoint");
+    var written = new CompletableFuture<Void>();
+    Mono<Void> inner =
+        REACTIVE.savepoint(writeAndHang(name, written)).takeUntilOther(Mono.fromFuture(written));
+
+    REACTIVE.fencedTransaction(name, R2DBC.increment(name, 1).then(inner)).block(TIMEOUT);
+
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldReleaseTheLockIfACancelledNewTransactionDoesNotEnd() throws Exception {
+    String name = open("stuck-rollback");
+    var waiting = new CompletableFuture<Void>();
+    var unblocked = new CompletableFuture<Void>();
+    var stuck =
+        new TransactionSynchronization() {
+          @Override
+          public Mono<Void> beforeCompletion() {
+            return Mono.fromFuture(unblocked);
+          }
+        };
+    Mono<Void> inner =
+        R2DBC.newTransaction(
+            register(stuck).doOnSuccess(none -> waiting.complete(null)).then(Mono.never()));
+    var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
+    waiting.get(30, TimeUnit.SECONDS);
+
+    call.cancel(false);
+
+    try {
+      Applications.await("the outer rollback", () -> METRICS.acquiredSize() == 1);
+      REACTIVE.fencedTransaction(name, R2DBC.increment(name, 1)).block(TIMEOUT);
+      assertEquals(1, Bank.balance(name));
+    } finally {
+      unblocked.complete(null);
     }
     Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
   }
@@ -152,11 +217,8 @@ class CancellationTest {
             return Mono.fromFuture(cancelled).then(R2DBC.newTransaction(R2DBC.increment(name, 1)));
           }
         };
-    Mono<Void> register =
-        TransactionSynchronizationManager.forCurrentTransaction()
-            .doOnNext(manager -> manager.registerSynchronization(audit))
-            .then();
-    var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(register)).toFuture();
+    var call =
+        REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(register(audit))).toFuture();
     committed.get(30, TimeUnit.SECONDS);
 
     call.cancel(false);
@@ -174,6 +236,12 @@ class CancellationTest {
 
   private static Mono<Void> writeAndHang(String name, CompletableFuture<Void> written) {
     return R2DBC.increment(name, 0).doOnSuccess(none -> written.complete(null)).then(Mono.never());
+  }
+
+  private static Mono<Void> register(TransactionSynchronization synchronization) {
+    return TransactionSynchronizationManager.forCurrentTransaction()
+        .doOnNext(manager -> manager.registerSynchronization(synchronization))
+        .then();
   }
 
   private static List<Connection> borrowAllButOne() {

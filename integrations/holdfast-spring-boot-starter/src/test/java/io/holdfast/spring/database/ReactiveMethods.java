@@ -15,6 +15,11 @@ class ReactiveMethods {
     return work;
   }
 
+  @Transactional(propagation = Propagation.NESTED, noRollbackFor = RuntimeException.class)
+  public Mono<Void> savepoint(Mono<Void> work) {
+    return work;
+  }
+
   @DistributedLock("#{#name}")
   @Transactional(noRollbackFor = Throwable.class)
   public Mono<Void> committedOnFailure(String name, Mono<Void> work) {

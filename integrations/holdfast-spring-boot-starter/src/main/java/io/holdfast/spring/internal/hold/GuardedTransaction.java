@@ -22,6 +22,7 @@ public final class GuardedTransaction {
   private final Set<Grant> grants = new LinkedHashSet<>();
   private final Map<Grant.Key, Grant> kept = new HashMap<>();
   private final Set<Row> fenced = new HashSet<>();
+  private boolean committing;
   private boolean ended;
 
   GuardedTransaction(OpenTransactions owner) {
@@ -107,6 +108,7 @@ public final class GuardedTransaction {
   /** Makes the last check. From here on, cancelling the work no longer prevents its commit. */
   public synchronized void beginCommit() {
     // Marking first means that a concurrent loss either sees the mark or fails the check.
+    committing = true;
     grants.forEach(Grant::markCommit);
     check();
   }
@@ -114,6 +116,10 @@ public final class GuardedTransaction {
   /** Records a commit that was not read-only, so that a later loss does not deny it. */
   public synchronized void committedWrites() {
     grants.forEach(Grant::markCommittedWrites);
+  }
+
+  public synchronized boolean isCommitting() {
+    return committing;
   }
 
   /** Ends the transaction, and returns the grants to exit. Later calls return none. */

@@ -92,8 +92,10 @@ public class MethodConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TransactionAdvice holdfastTransactionAdvice() {
-      return new TransactionAdvice();
+    static TransactionAdvice holdfastTransactionAdvice(
+        ObjectProvider<HoldfastProperties> provider) {
+      return new TransactionAdvice(
+          SingletonSupplier.of(() -> provider.getObject().leaseTtl())::obtain);
     }
   }
 

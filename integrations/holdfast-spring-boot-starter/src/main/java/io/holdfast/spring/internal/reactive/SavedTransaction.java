@@ -1,8 +1,13 @@
 package io.holdfast.spring.internal.reactive;
 
+import io.holdfast.spring.internal.hold.Libraries;
+import io.r2dbc.spi.Connection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import reactor.core.publisher.Flux;
@@ -10,8 +15,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * The state of a transaction that another may suspend. Spring does not resume it if the other is
- * cancelled before it has begun.
+ * The state of a transaction that another may suspend. Spring resumes it only when the other ends.
  */
 record SavedTransaction(
     TransactionContext spring,
@@ -43,10 +47,23 @@ record SavedTransaction(
     }
   }
 
-  /** Makes the transaction the current one again, if it is suspended. */
+  /** Returns a step that closes the connections of the transaction that has suspended this one. */
+  Mono<Void> closeInnerConnections() {
+    if (!Libraries.R2DBC) {
+      return Mono.empty();
+    }
+    synchronized (spring) {
+      return R2dbc.close(
+          spring.getResources().values().stream()
+              .filter(resource -> !resources.containsValue(resource))
+              .toList());
+    }
+  }
+
+  /** Makes the transaction the current one again. */
   Mono<Void> resume() {
     synchronized (spring) {
-      if (spring.getSynchronizations() != null) {
+      if (spring.getSynchronizations() == synchronizations) {
         return Mono.empty();
       }
       spring.getResources().putAll(resources);
@@ -57,5 +74,18 @@ record SavedTransaction(
       spring.setActualTransactionActive(active);
     }
     return Flux.fromIterable(synchronizations).concatMap(TransactionSynchronization::resume).then();
+  }
+
+  /** Is loaded only if the application has R2DBC. */
+  private static final class R2dbc {
+    static Mono<Void> close(List<Object> resources) {
+      var connections = new ArrayList<Connection>();
+      for (Object resource : resources) {
+        if (resource instanceof ConnectionHolder holder) {
+          connections.add(holder.getConnection());
+        }
+      }
+      return Flux.fromIterable(connections).concatMap(Connection::close).then().onErrorComplete();
+    }
   }
 }

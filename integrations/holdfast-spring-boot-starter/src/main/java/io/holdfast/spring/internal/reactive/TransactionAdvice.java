@@ -5,6 +5,7 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
@@ -40,6 +41,17 @@ public final class TransactionAdvice implements BeanPostProcessor {
     REACTIVE
   }
 
+  private final Supplier<Duration> grace;
+
+  /**
+   * Creates the post-processor.
+   *
+   * @param grace how long a commit may take once Spring can no longer report its end
+   */
+  public TransactionAdvice(Supplier<Duration> grace) {
+    this.grace = grace;
+  }
+
   /** Returns whether an invocation runs in its own reactive transaction advice. */
   public static boolean covers(MethodInvocation invocation) {
     return ((ProxyMethodInvocation) invocation).getUserAttribute(STATE) == State.REACTIVE;
@@ -54,9 +66,9 @@ public final class TransactionAdvice implements BeanPostProcessor {
     }
     if (bean instanceof Advised proxy && !proxy.isFrozen()) {
       for (Advisor advisor : proxy.getAdvisors()) {
-        if (advisor.getAdvice() instanceof TransactionInterceptor spring) {
-          proxy.addAdvisor(proxy.indexOf(advisor), advisor(TransactionAdvice::outside));
-          proxy.addAdvisor(proxy.indexOf(advisor) + 1, advisor(call -> inside(call, spring)));
+        if (advisor.getAdvice() instanceof TransactionInterceptor interceptor) {
+          proxy.addAdvisor(proxy.indexOf(advisor), advisor(this::outside));
+          proxy.addAdvisor(proxy.indexOf(advisor) + 1, advisor(call -> inside(call, interceptor)));
         }
       }
     }
@@ -74,7 +86,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
     return new DefaultPointcutAdvisor(reactive, advice);
   }
 
-  private static @Nullable Object outside(MethodInvocation intercepted) throws Throwable {
+  private @Nullable Object outside(MethodInvocation intercepted) throws Throwable {
     var invocation = (ProxyMethodInvocation) intercepted;
     invocation.setUserAttribute(STATE, State.UNKNOWN);
     Object result = invocation.invocableClone().proceed();
@@ -87,8 +99,8 @@ public final class TransactionAdvice implements BeanPostProcessor {
         invocation, around(() -> ContextCalls.proceed(null, invocation.invocableClone())));
   }
 
-  private static @Nullable Object inside(MethodInvocation invocation, TransactionInterceptor spring)
-      throws Throwable {
+  private static @Nullable Object inside(
+      MethodInvocation invocation, TransactionInterceptor interceptor) throws Throwable {
     if (!covers(invocation)) {
       ((ProxyMethodInvocation) invocation).setUserAttribute(STATE, State.IMMEDIATE);
       return invocation.proceed();
@@ -106,26 +118,26 @@ public final class TransactionAdvice implements BeanPostProcessor {
     Mono<Void> ensureRollback =
         Mono.defer(
             () ->
-                commitsOnCancellation(spring, invocation.getMethod(), type)
+                commitsOnCancellation(interceptor, invocation.getMethod(), type)
                     ? ContextTransactions.refuseCommit()
                     : Mono.empty());
-    return asResultOf(invocation, TransactionScope.body(work, ensureRollback));
+    return asResultOf(invocation, TransactionScope.work(work, ensureRollback));
   }
 
-  /** A cancelled transaction rolls back even if the method's rules commit on exceptions. */
+  /** A cancelled transaction rolls back even if the method's rules commit on every failure. */
   private static boolean commitsOnCancellation(
-      TransactionInterceptor spring, Method method, @Nullable Class<?> type) {
-    var source = spring.getTransactionAttributeSource();
+      TransactionInterceptor interceptor, Method method, @Nullable Class<?> type) {
+    var source = interceptor.getTransactionAttributeSource();
     var rules = source == null ? null : source.getTransactionAttribute(method, type);
-    return rules != null && !rules.rollbackOn(TransactionScope.cancellation());
+    return rules != null && !rules.rollbackOn(new TransactionScope.Rollback());
   }
 
   private static Object asResultOf(MethodInvocation invocation, Flux<Object> work) {
     return invocation.getMethod().getReturnType() == Mono.class ? Mono.fromDirect(work) : work;
   }
 
-  private static <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
-    return TransactionScope.around(transaction).contextWrite(ContextCalls.capture());
+  private <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
+    return TransactionScope.around(transaction, grace).contextWrite(ContextCalls.capture());
   }
 
   /** Makes the pipeline's transaction depend on the grants around it. */
@@ -169,7 +181,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
                 "cannot fence '" + grant.name() + "': add Spring's R2DBC support"));
   }
 
-  private static final class Operator implements TransactionalOperator {
+  private final class Operator implements TransactionalOperator {
     private final TransactionalOperator delegate;
 
     Operator(TransactionalOperator delegate) {
@@ -194,7 +206,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
                 join(context);
                 return work.get();
               });
-      return TransactionScope.body(joined, Mono.empty());
+      return TransactionScope.work(joined, Mono.empty());
     }
   }
 }

@@ -1,10 +1,12 @@
 package io.holdfast.spring.internal.reactive;
 
+import io.holdfast.spring.internal.reactive.ContextTransactions.Pipeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -20,69 +22,94 @@ import reactor.util.context.ContextView;
 /**
  * One subscription to a transactional method or operator. Thread-safe.
  *
- * <p>When nested transactions are cancelled, Spring rolls them all back at once, although they
- * share one context. It can then skip a rollback, which leaves the fence's row locked, and lose a
- * connection. So once a pipeline depends on a grant, Spring does not see a cancellation: the bodies
- * are cancelled and then fail, the innermost first.
+ * <p>Spring rolls a cancelled transaction back at once. A statement that another thread is about to
+ * send can then follow the rollback and commit without the fence. Nested transactions also roll
+ * back at the same time, although they share one context, so that one can stay open with the
+ * fence's row locked. Once a pipeline depends on a grant, Spring therefore sees a failure instead
+ * of a cancellation: after the work has ended, and in the innermost transaction first.
  */
 final class TransactionScope {
-  /** The pool may have no connection for a new transaction until the suspended one has ended. */
-  private static final Duration BEGIN_GRACE = Duration.ofSeconds(2);
+  /** How long the work of a cancelled outermost transaction may go on before it is stopped. */
+  private static final Duration WORK_GRACE = Duration.ofSeconds(1);
 
-  /** Marks a body's context. A transaction in a callback of the commit is not nested in it. */
-  private record Inside(TransactionScope scope) {}
+  /** A stopped inner transaction may wait for the connection or a row of the suspended one. */
+  private static final Duration INNER_GRACE = Duration.ofSeconds(2);
 
-  private final @Nullable TransactionScope parent;
-  private final AtomicBoolean guarded;
-  private final @Nullable SavedTransaction enclosing;
-  private final List<TransactionScope> children = new CopyOnWriteArrayList<>();
-  private final Sinks.Empty<Void> abortion = Sinks.empty();
-  private final Sinks.Empty<Void> ended = Sinks.empty();
-  private final AtomicBoolean aborted = new AtomicBoolean();
-  private final AtomicBoolean beginning = new AtomicBoolean(true);
-  private volatile boolean finished;
-  private volatile @Nullable Subscription spring;
+  /** Makes Spring roll back. It is an error because rollback rules often exempt exceptions. */
+  static final class Rollback extends Error {
+    private static final long serialVersionUID = 1;
 
-  private TransactionScope(ContextView context) {
-    Inside outer = context.getOrDefault(Inside.class, null);
-    this.parent = outer == null ? null : outer.scope;
-    this.guarded = outer == null ? new AtomicBoolean() : outer.scope.guarded;
-    this.enclosing = guarded.get() ? SavedTransaction.of(context) : null;
+    Rollback() {
+      super("the transaction was cancelled", null, false, false);
+    }
   }
 
-  /** Surrounds Spring's part, which begins and ends a transaction around {@link #body}. */
-  static <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
+  /** Marks the work's context. A transaction in a callback of the commit is not nested in it. */
+  private record Inside(TransactionScope scope) {}
+
+  private enum Phase {
+    BEGINNING,
+    BEGUN,
+    NEVER_BEGUN
+  }
+
+  private final @Nullable TransactionScope parent;
+  private final Pipeline pipeline;
+  private final @Nullable SavedTransaction enclosing;
+  private final List<TransactionScope> children = new CopyOnWriteArrayList<>();
+  private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.BEGINNING);
+  private final AtomicBoolean stopped = new AtomicBoolean();
+  private final Sinks.Empty<Void> stopSignal = Sinks.empty();
+
+  /** Completes when Spring has committed or rolled back, or this scope is abandoned. */
+  private final Sinks.Empty<Void> ended = Sinks.empty();
+
+  /** Whether the subscriber has left. */
+  private volatile boolean cancelled;
+
+  /** Whether the work ended before any cancellation, which then has no effect. */
+  private volatile boolean workCompleted;
+
+  /** Without its context, an abandoned transaction fails before it returns its connection. */
+  private volatile Mono<Void> afterFailure = Mono.empty();
+
+  private volatile @Nullable Subscription upstream;
+
+  private TransactionScope(ContextView context, Supplier<Duration> commitGrace) {
+    Inside outer = context.getOrDefault(Inside.class, null);
+    this.parent = outer == null ? null : outer.scope;
+    this.pipeline = outer == null ? new Pipeline(commitGrace) : outer.scope.pipeline;
+    this.enclosing = pipeline.isGuarded() ? SavedTransaction.of(context) : null;
+  }
+
+  /** Surrounds Spring's part, which begins and ends a transaction around {@link #work}. */
+  static <T> Flux<T> around(Supplier<Publisher<T>> transaction, Supplier<Duration> commitGrace) {
     return Flux.deferContextual(
         context -> {
-          Flux<T> work = Flux.from(transaction.get());
-          var scope = new TransactionScope(context);
+          Flux<T> source = Flux.from(transaction.get());
+          var scope = new TransactionScope(context, commitGrace);
           if (!scope.register()) {
-            return Flux.error(cancellation());
+            return Flux.error(cannotCommit());
           }
-          return work.transform(
-              Operators.<T, T>lift((source, actual) -> scope.new Relay<T>(actual)));
+          return source.transform(
+              Operators.<T, T>lift((unused, actual) -> scope.new Relay<T>(actual)));
         });
   }
 
   /**
    * Surrounds the work inside a transaction.
    *
-   * @param beforeFailure runs before a cancellation is reported to Spring as a failure
+   * @param beforeRollback runs before Spring receives a {@link Rollback}
    */
-  static <T> Flux<T> body(Flux<T> work, Mono<Void> beforeFailure) {
+  static <T> Flux<T> work(Flux<T> work, Mono<Void> beforeRollback) {
     return Flux.deferContextual(
-        context -> context.get(TransactionScope.class).run(work, beforeFailure));
+        context -> context.get(TransactionScope.class).run(work, beforeRollback));
   }
 
-  /** Records that a transaction of the pipeline depends on a grant. */
-  static void markGuarded(ContextView context) {
-    context
-        .<TransactionScope>getOrEmpty(TransactionScope.class)
-        .ifPresent(scope -> scope.guarded.set(true));
-  }
-
-  static CancellationException cancellation() {
-    return new CancellationException("the transaction was cancelled");
+  private static CancellationException cannotCommit() {
+    return new CancellationException(
+        "cannot commit the transaction: one around it was cancelled, or one inside it was cancelled"
+            + " and did not end; retry the whole call");
   }
 
   /** Returns false if the enclosing transaction may already be rolling back. */
@@ -91,54 +118,80 @@ final class TransactionScope {
       return true;
     }
     parent.children.add(this);
-    if (parent.aborted.get() && !parent.finished) {
+    if (parent.stopped.get() && !parent.workCompleted) {
       end();
       return false;
     }
     return true;
   }
 
-  private <T> Flux<T> run(Flux<T> work, Mono<Void> beforeFailure) {
-    beginning.set(false);
+  private <T> Flux<T> run(Flux<T> work, Mono<Void> beforeRollback) {
+    phase.set(Phase.BEGUN);
     Mono<T> outcome =
         Mono.defer(
             () -> {
-              finished = !aborted.get();
-              return finished ? Mono.empty() : beforeFailure.then(Mono.error(cancellation()));
+              workCompleted = !cancelled && !stopped.get();
+              return workCompleted ? Mono.empty() : beforeRollback.then(Mono.error(new Rollback()));
             });
-    Flux<T> running = aborted.get() ? Flux.empty() : work.takeUntilOther(abortion.asMono());
+    Mono<T> finish = Mono.defer(this::awaitStoppedChildren).then(outcome);
+    Flux<T> running = stopped.get() ? Flux.empty() : work.takeUntilOther(stopSignal.asMono());
     return running
         .contextWrite(context -> context.put(Inside.class, new Inside(this)))
-        .onErrorResume(failure -> abortedChildren().then(outcome).then(Mono.error(failure)))
-        .concatWith(abortedChildren().then(outcome));
+        .onErrorResume(failure -> finish.then(Mono.error(failure)))
+        .concatWith(finish);
   }
 
-  /** Completes when the cancelled transactions inside this one have ended. */
-  private Mono<Void> abortedChildren() {
+  private Mono<Void> awaitStoppedChildren() {
     return Flux.fromIterable(children)
-        .filter(child -> aborted.get() || child.aborted.get())
-        .concatMap(child -> child.ended.asMono())
+        .filter(child -> stopped.get() || child.stopped.get())
+        .flatMap(
+            child -> child.ended.asMono().timeout(INNER_GRACE, Mono.defer(() -> abandon(child))))
         .then();
   }
 
-  private void abort() {
-    if (aborted.getAndSet(true) || finished) {
+  /** Takes the context back. A transaction that has begun may still use it, so this one fails. */
+  private Mono<Void> abandon(TransactionScope child) {
+    if (child.phase.get() != Phase.BEGUN) {
+      return child.abandonBegin();
+    }
+    stop();
+    pipeline.cancel();
+    if (child.enclosing != null) {
+      child.afterFailure = child.enclosing.closeInnerConnections();
+    }
+    return child.resumeEnclosing();
+  }
+
+  private Mono<Void> abandonBegin() {
+    Subscription subscription = upstream;
+    if (subscription == null || !phase.compareAndSet(Phase.BEGINNING, Phase.NEVER_BEGUN)) {
+      return ended.asMono().timeout(INNER_GRACE, Mono.empty());
+    }
+    subscription.cancel();
+    return resumeEnclosing();
+  }
+
+  private Mono<Void> resumeEnclosing() {
+    return (enclosing == null ? Mono.<Void>empty() : enclosing.resume()).doOnTerminate(this::end);
+  }
+
+  /** Cancels the work here and in the transactions inside. */
+  private void stop() {
+    if (stopped.getAndSet(true) || workCompleted) {
       return;
     }
-    var unused = abortion.tryEmitEmpty();
-    children.forEach(TransactionScope::abort);
-    if (beginning.get()) {
-      Mono.delay(BEGIN_GRACE).takeUntilOther(ended.asMono()).subscribe(late -> abandonBegin());
+    if (parent == null) {
+      pipeline.cancel();
+    }
+    var unused = stopSignal.tryEmitEmpty();
+    children.forEach(TransactionScope::stop);
+    if (phase.get() == Phase.BEGINNING) {
+      unlessEndedIn(INNER_GRACE).flatMap(late -> abandonBegin()).subscribe();
     }
   }
 
-  private void abandonBegin() {
-    Subscription subscription = spring;
-    if (subscription != null && beginning.getAndSet(false)) {
-      subscription.cancel();
-      Mono<Void> resumed = enclosing == null ? Mono.empty() : enclosing.resume();
-      resumed.doOnTerminate(this::end).subscribe();
-    }
+  private Mono<Long> unlessEndedIn(Duration time) {
+    return Mono.delay(time).takeUntilOther(ended.asMono());
   }
 
   private void end() {
@@ -148,11 +201,11 @@ final class TransactionScope {
     var unused = ended.tryEmitEmpty();
   }
 
-  /** Passes Spring's signals to the caller, and decides what the caller's cancellation does. */
+  /** Passes Spring's signals to the subscriber, and decides what its cancellation does. */
   private final class Relay<T> implements CoreSubscriber<T> {
     private final CoreSubscriber<? super T> actual;
     private final Context context;
-    private volatile boolean cancelled;
+    private volatile boolean emitted;
 
     Relay(CoreSubscriber<? super T> actual) {
       this.actual = actual;
@@ -160,7 +213,8 @@ final class TransactionScope {
           actual
               .currentContext()
               .delete(Inside.class)
-              .put(TransactionScope.class, TransactionScope.this);
+              .put(TransactionScope.class, TransactionScope.this)
+              .put(Pipeline.class, pipeline);
     }
 
     @Override
@@ -170,7 +224,7 @@ final class TransactionScope {
 
     @Override
     public void onSubscribe(Subscription subscription) {
-      spring = subscription;
+      upstream = subscription;
       actual.onSubscribe(
           new Subscription() {
             @Override
@@ -180,22 +234,33 @@ final class TransactionScope {
 
             @Override
             public void cancel() {
-              cancelled = true;
-              if (guarded.get()) {
-                abort();
-                subscription.request(Long.MAX_VALUE); // A value must not hold back the end.
-              } else {
-                subscription.cancel();
-                end();
-              }
+              onCancel(subscription);
             }
           });
     }
 
+    private void onCancel(Subscription subscription) {
+      if (!pipeline.isGuarded()) {
+        subscription.cancel();
+        end();
+        return;
+      }
+      cancelled = true;
+      // An enclosing transaction needs its context back, and a stream may have no end.
+      if (parent != null || emitted) {
+        stop();
+      } else {
+        unlessEndedIn(WORK_GRACE).subscribe(late -> stop());
+      }
+      subscription.request(Long.MAX_VALUE); // A value must not hold back the end.
+    }
+
     @Override
     public void onNext(T value) {
+      emitted = true;
       if (cancelled) {
         Operators.onDiscard(value, context);
+        stop();
       } else {
         actual.onNext(value);
       }
@@ -203,9 +268,13 @@ final class TransactionScope {
 
     @Override
     public void onError(Throwable failure) {
+      afterFailure.subscribe();
+      if (parent == null) {
+        pipeline.cancel();
+      }
       end();
       if (!cancelled) {
-        actual.onError(failure);
+        actual.onError(failure instanceof Rollback ? cannotCommit() : failure);
       }
     }
 

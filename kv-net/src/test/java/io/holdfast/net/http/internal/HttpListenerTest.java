@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.holdfast.net.ListenAddress;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,9 @@ class HttpListenerTest {
           accepted.complete(null);
           return new ChannelInboundHandlerAdapter();
         };
-    var address = new ListenAddress("HTTP", "127.0.0.1", new InetSocketAddress("127.0.0.1", 0));
+    var address =
+        new ListenAddress(
+            "HTTP", "127.0.0.1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     var listener = HttpListener.bind(address, 1, handlers);
     try (listener;
         var client = new Socket(listener.address().getAddress(), listener.address().getPort())) {

@@ -24,7 +24,7 @@ final class LinkageCheck {
   /** The JDK, Holdfast itself, optional libraries, and a call that has a fallback. */
   private static final String EXEMPT =
       "(\\[|java|io/holdfast/|reactor/|io/r2dbc/|net/javacrumbs/|org/springframework/(transaction|integration|r2dbc)/"
-          + "|org/springframework/boot/(actuate/)?health/|.*CircuitBreakerConfig.Builder.clock).*";
+          + "|org/reactivestreams/|org/springframework/boot/(actuate/)?health/|.*CircuitBreakerConfig.Builder.clock).*";
 
   private static final Map<String, Set<String>> MEMBERS = new HashMap<>();
 

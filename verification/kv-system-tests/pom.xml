@@ -17,6 +17,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <test.forks>2</test.forks>
+    <starter.spring.version>6.2.19</starter.spring.version>
+    <starter.reactor.version>3.7.19</starter.reactor.version>
     <cli.target>${project.basedir}/../../kv-cli/target</cli.target>
     <cli.classpath>${cli.target}/kv-cli-${project.version}.jar${path.separator}${cli.target}/lib/*</cli.classpath>
     <cli.options>-XX:SharedArchiveFile=target/holdfast.jsa -Xlog:cds*=off</cli.options>
@@ -50,6 +52,25 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- For the starter's jcstress tests of reactive transactions. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-aop</artifactId>
+      <version>${starter.spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${starter.spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <version>${starter.reactor.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

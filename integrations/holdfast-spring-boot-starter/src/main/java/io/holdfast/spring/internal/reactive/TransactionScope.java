@@ -134,11 +134,20 @@ final class TransactionScope {
               return workCompleted ? Mono.empty() : beforeRollback.then(Mono.error(new Rollback()));
             });
     Mono<T> finish = Mono.defer(this::awaitStoppedChildren).then(outcome);
-    Flux<T> running = stopped.get() ? Flux.empty() : work.takeUntilOther(stopSignal.asMono());
+    Flux<T> running = stopped.get() ? Flux.empty() : untilStopped(work);
     return running
         .contextWrite(context -> context.put(Inside.class, new Inside(this)))
         .onErrorResume(failure -> finish.then(Mono.error(failure)))
         .concatWith(finish);
+  }
+
+  /**
+   * A stop on another thread can make {@code takeUntilOther} complete before it has called {@code
+   * onSubscribe}, and {@code concatWith} can then lose the rollback. {@code flatMapMany} calls
+   * {@code onSubscribe} first, unless Reactor optimises it away, which {@code hide} prevents.
+   */
+  private <T> Flux<T> untilStopped(Flux<T> work) {
+    return Mono.just(work).hide().flatMapMany(each -> each.takeUntilOther(stopSignal.asMono()));
   }
 
   private Mono<Void> awaitStoppedChildren() {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,8 @@ class ConnectFuzzTest {
 
   @Test
   void shouldParseOrCleanlyRejectRandomConnectOptions() {
+    var accepted = new AtomicInteger();
+    var rejected = new AtomicInteger();
     FuzzRunner.run(
         "ConnectFuzzTest#shouldParseOrCleanlyRejectRandomConnectOptions",
         7,
@@ -37,11 +40,19 @@ class ConnectFuzzTest {
           byte[] json = JsonGenerator.write(dice, fields);
           try {
             assertNotNull(ConnectOptions.parse(Bytes.wrap(json)));
+            accepted.incrementAndGet();
           } catch (IOException refused) {
             assertNotNull(refused.getMessage());
+            rejected.incrementAndGet();
           }
           return 1;
         });
+
+    // About 44% of the inputs are unchanged. A replay has one input, which may be of either kind.
+    if (accepted.get() + rejected.get() >= 100) {
+      String counts = accepted + " accepted, " + rejected + " rejected";
+      assertTrue(rejected.get() > 0 && 2 * accepted.get() > rejected.get(), counts);
+    }
   }
 
   @Test

@@ -183,7 +183,7 @@ class WatchResumeTest {
       }
       expected.add("synced " + entries);
       assertEquals(expected, heard.next(expected.size()));
-      assertTrue(watch.revision() >= 0);
+      assertEquals(entries, watch.revision());
     }
   }
 

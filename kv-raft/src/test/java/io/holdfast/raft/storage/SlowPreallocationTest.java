@@ -24,7 +24,7 @@ class SlowPreallocationTest {
 
     SegmentedLog.open(folder, options.markAfterIdle(Duration.ZERO)).close();
 
-    assertTrue(syncs.get() <= 2, syncs + " syncs");
+    assertTrue(syncs.get() >= 1 && syncs.get() <= 2, syncs + " syncs");
   }
 
   /** Counts the syncs of the spare segment as it is filled, and delays the first. */

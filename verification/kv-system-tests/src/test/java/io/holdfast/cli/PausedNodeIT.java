@@ -38,8 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PausedNodeIT {
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /** Longer than any pause of this test on a quiet machine, and looked at when it was not. */
+  /** Longer than a round on a quiet machine, and short enough to reveal a small clock jump. */
   private static final Duration TTL = Duration.ofSeconds(15);
+
+  /** Longer than the test's timeout, so that a slow round also checks something. */
+  private static final Duration LONG_TTL = Duration.ofSeconds(200);
 
   @TempDir Path directory = Path.of("");
   private ClusterProcesses cluster;
@@ -86,6 +89,7 @@ class PausedNodeIT {
       String key = "k" + paused;
       String lease = "lease" + paused;
       long old = once(() -> there.put(key, "old"));
+      there.put("long-" + lease, Bytes.utf8("held"), WriteOptions.DEFAULT.ttl(LONG_TTL));
       long granted = System.nanoTime();
       there.put(lease, Bytes.utf8("held"), WriteOptions.DEFAULT.ttl(TTL));
 
@@ -111,6 +115,7 @@ class PausedNodeIT {
         boolean held = once(() -> each.get(lease)).isPresent();
         long after = System.nanoTime() - granted;
         assertTrue(held || after >= TTL.toNanos(), "ended after " + Duration.ofNanos(after));
+        assertTrue(once(() -> each.get("long-" + lease)).isPresent(), "the long lease ended early");
       }
     }
   }

@@ -81,7 +81,7 @@ public interface LeasesContract extends StoreAccess {
     Entry gone = newest("a");
 
     eventually("its end arrives", () -> watch.entries().size() == 2);
-    assertTrue(untilTheStoreCloses.revision() >= 0);
+    eventually("the watch passes it", () -> untilTheStoreCloses.revision() >= gone.revision());
     sameInWatch(owned, watch.entries().get(0));
     sameInWatch(gone, watch.entries().get(1));
     assertEquals(Optional.of(lease), owned.owner());

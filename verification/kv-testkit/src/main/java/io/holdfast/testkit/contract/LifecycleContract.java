@@ -1,5 +1,6 @@
 package io.holdfast.testkit.contract;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,13 +47,14 @@ public interface LifecycleContract extends StoreAccess {
   @Test
   default void shouldEndWatchesWhenClosed() {
     var heard = new HeardWatch();
+    long written = put("a", "1");
     try (var watch = bucket().watch(WatchOptions.all(), heard)) {
       eventually("the watch is in sync", () -> heard.heard().contains("synced"));
 
       store().close();
 
       eventually("the watch ends", () -> heard.closed() != null);
-      assertTrue(watch.revision() >= 0);
+      assertEquals(written, watch.revision());
     }
   }
 

@@ -384,8 +384,7 @@ public interface WatchesContract extends StoreAccess {
 
   private HeardWatch watch(WatchOptions options) {
     var heard = new HeardWatch();
-    Watch untilTheStoreCloses = bucket().watch(options, heard);
-    assertTrue(untilTheStoreCloses.revision() >= 0);
+    var unused = bucket().watch(options, heard); // It ends when the store closes.
     return heard;
   }
 

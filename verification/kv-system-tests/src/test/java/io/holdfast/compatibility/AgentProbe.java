@@ -2,6 +2,7 @@ package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.Holdfast;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import java.io.BufferedReader;
@@ -33,6 +34,7 @@ final class AgentProbe {
         var locks = Locks.on(node.store())) {
       var command = new ArrayList<String>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
       command.addAll(
           List.of("-cp", System.getProperty("java.class.path"), Holdfast.class.getName()));
       command.addAll(List.of("agent", "--json", "--port=0", "--ttl=1m", "--timeout=1m"));
@@ -42,7 +44,10 @@ final class AgentProbe {
       try {
         String started = lines(agent.getInputStream()).readLine();
         surface.addJson("agent", started);
-        new AgentProbe(surface, (String) JSON.std.mapFrom(started).get("url")).routes(locks);
+        var probe = new AgentProbe(surface, (String) JSON.std.mapFrom(started).get("url"));
+        probe.routes(locks);
+        node.store().createBucket(BucketConfig.of("settings")).put("k", "v");
+        probe.renewedHolds();
       } finally {
         agent.destroyForcibly();
       }
@@ -67,6 +72,27 @@ final class AgentProbe {
           break;
         }
       }
+    }
+  }
+
+  private void renewedHolds() throws Exception {
+    for (String route :
+        List.of(
+            "acquire/locks/m?id=m&wait=30s&ttl=1m&at_most=1h&owner=o&value=v",
+            "acquire/locks/m?wait=0",
+            "acquire/read-locks/r?id=r",
+            "acquire/write-locks/w?id=w",
+            "acquire/semaphores/p?id=p&permits=3",
+            "acquire/elections/leader?id=leader&value=v",
+            "acquire/groups/g?id=g&value=v",
+            "renew/m",
+            "release/m",
+            "renew/m")) {
+      request("POST", "/v1/" + route).close();
+    }
+    for (String route :
+        List.of("watch/elections/leader", "watch/groups/g", "watch/settings/settings", "health")) {
+      request("GET", "/v1/" + route).close();
     }
   }
 

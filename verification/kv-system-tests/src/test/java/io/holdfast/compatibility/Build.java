@@ -20,14 +20,18 @@ import java.util.stream.Stream;
 
 /** The jars of one version of Holdfast, as {@code .ci/compatibility} collects them. */
 final class Build {
-  /** Oldest first. */
-  static final List<Build> RELEASES =
-      Stream.of(property("holdfast.releases").split(" ")).map(Build::new).toList();
+  private static final List<String> COMMITS = List.of(property("holdfast.releases").split(" "));
 
+  /** The releases that this run tests, oldest first. They include the first and the latest. */
+  static final List<Build> RELEASES =
+      Stream.of(property("holdfast.tested").split(" ")).map(Build::new).toList();
+
+  static final Build LATEST = RELEASES.get(RELEASES.size() - 1);
   static final Build CURRENT = new Build("current");
 
   private final String name;
   private final List<Path> classPath = new ArrayList<>();
+  private final List<URL> urls = new ArrayList<>();
   private final ClassLoader loader;
 
   private Build(String name) {
@@ -37,7 +41,6 @@ final class Build {
       classPath.addAll(jars.sorted().toList());
       classPath.add(
           Path.of(Build.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
-      var urls = new ArrayList<URL>();
       for (Path entry : classPath) {
         urls.add(entry.toUri().toURL());
       }
@@ -54,12 +57,36 @@ final class Build {
 
   /** The first release has no backups, durable consumers or term history. */
   boolean isFirstRelease() {
-    return equals(RELEASES.get(0));
+    return COMMITS.indexOf(name) == 0;
   }
 
   /** Leases, groups and the log position file came with the third release. */
   boolean isThirdReleaseOrLater() {
-    return !RELEASES.subList(0, 2).contains(this);
+    return !COMMITS.subList(0, 2).contains(name);
+  }
+
+  /** Partitions, holds of several permits, purposes and snapshot format 7 came with the fourth. */
+  boolean isFourthReleaseOrLater() {
+    return !COMMITS.subList(0, 3).contains(name);
+  }
+
+  /** Returns the jars whose public types are API. */
+  List<Path> libraries() {
+    List<String> modules = List.of(property("holdfast.libraries").split(" "));
+    return classPath.stream()
+        .filter(jar -> modules.contains(jar.getFileName().toString().replace(".jar", "")))
+        .toList();
+  }
+
+  /** Returns a loader that also finds supertypes from optional libraries, such as ShedLock. */
+  URLClassLoader loaderWithOptionalLibraries() throws IOException {
+    var all = new ArrayList<>(urls);
+    for (String entry : property("java.class.path").split(File.pathSeparator, -1)) {
+      if (!Path.of(entry).startsWith(Path.of(property("holdfast.builds"), CURRENT.name))) {
+        all.add(Path.of(entry).toUri().toURL());
+      }
+    }
+    return new IsolatingLoader(name, all);
   }
 
   /** Runs a {@code holdfast} command, which must succeed. */

@@ -39,6 +39,12 @@ public interface Client extends AutoCloseable {
   /** Reads back what {@link #writeLeases} stored. */
   List<String> describeLeases(String name) throws Exception;
 
+  /** Writes partitions, a hold of several permits and an election. Needs the fourth release. */
+  void writePartitions(String name) throws Exception;
+
+  /** Reads back what {@link #writePartitions} stored. */
+  List<String> describePartitions(String name) throws Exception;
+
   /** Like {@link #describe}, but only the facts that a restore keeps. */
   List<String> describeBackedUp(String name, Path directory) throws Exception;
 

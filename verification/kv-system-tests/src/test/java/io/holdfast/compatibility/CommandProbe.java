@@ -3,6 +3,7 @@ package io.holdfast.compatibility;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
@@ -50,6 +51,7 @@ final class CommandProbe {
       locks(node.store());
       electionsAndJobs(node.store());
       leases(node.store());
+      partitions(node.store());
     }
     administration();
     failures();
@@ -181,6 +183,15 @@ final class CommandProbe {
     }
   }
 
+  private void partitions(KeyValueStore store) throws Exception {
+    try (var partitions = Partitions.on(store)) {
+      StoredPartitions.ownAll(partitions, "p");
+      json("partition ls");
+      exit("set has workers", "partition rm p" + server);
+    }
+    jsonOnceAccepted("partition rm", "p");
+  }
+
   private void administration() throws Exception {
     String backup = directory.resolve("backup").toString();
     String restored = "--data=" + directory.resolve("restored");
@@ -249,7 +260,12 @@ final class CommandProbe {
 
   private void localCluster() throws Exception {
     server = "";
-    json("cluster init", "--dir=" + directory.resolve("secured"));
+    String secured = "--dir=" + directory.resolve("secured");
+    json("cluster init", secured);
+    json("cluster renew", secured);
+    json("cluster add-app", secured, "billing");
+    json("cluster password", secured, "billing");
+    json("cluster add-node", secured, "127.0.0.1:4225");
     String where = "--dir=" + directory.resolve("local");
     try {
       json("cluster start", where, "--local", "1", "--port", "0", "--wait", "2m");

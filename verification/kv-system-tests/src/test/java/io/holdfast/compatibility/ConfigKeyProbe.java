@@ -51,6 +51,10 @@ final class ConfigKeyProbe {
       authorization { token: t, default_permission { pub: a, sub: b } }
       authorization { users [ { user: a, password: p, permission { publish: a } } ] }
       authorization { users [ { user: a, password: p, monitor: true } ] }
+      authorization { users [ { user: a, password: p, previous_password: q } ] }
+      watch_files: true
+      tls { IDENTITY }, https: "127.0.0.1:8222"
+      tls { IDENTITY }, https_port: 8222
       cluster { node: a, nodes { a: "127.0.0.1:6222" }, election_timeout: 1s }
       cluster { node: a, tls { IDENTITY, ca_file: ca-cert.pem } }
       tls { IDENTITY, timeout: 2s, handshake_first: true }

@@ -97,9 +97,15 @@ class DataUpgradeIT {
           if (consumers) {
             StoredConsumers.assertResumes(servers, name);
           }
+          if (release.isFourthReleaseOrLater()) {
+            FourthReleaseData.assertInEffect(servers, store, name);
+          }
           if (release.isThirdReleaseOrLater()) {
             assertKeyEndsWithItsLease(servers, store, name);
           }
+        }
+        if (release.isFourthReleaseOrLater()) {
+          FourthReleaseData.assertPartitionsPassOn(store, IN_SNAPSHOT);
         }
         assertLocksLastUntilTheirLeaseEnds(store);
         Bucket expiring = store.bucket("expiring");
@@ -180,6 +186,9 @@ class DataUpgradeIT {
     if (release.isThirdReleaseOrLater()) {
       client.writeLeases(name);
     }
+    if (release.isFourthReleaseOrLater()) {
+      client.writePartitions(name);
+    }
   }
 
   private List<String> describe(Build release, Client client) throws Exception {
@@ -188,6 +197,9 @@ class DataUpgradeIT {
       lines.addAll(client.describe(name, directory));
       if (release.isThirdReleaseOrLater()) {
         lines.addAll(client.describeLeases(name));
+      }
+      if (release.isFourthReleaseOrLater()) {
+        lines.addAll(client.describePartitions(name));
       }
     }
     return lines;

@@ -79,6 +79,16 @@ public final class LibraryClient implements Client {
   }
 
   @Override
+  public void writePartitions(String name) throws Exception {
+    StoredPartitions.write(store, locks, name);
+  }
+
+  @Override
+  public List<String> describePartitions(String name) throws Exception {
+    return StoredPartitions.describe(store, locks, name);
+  }
+
+  @Override
   public void abandon() {
     store.close();
   }

@@ -2,6 +2,7 @@ package io.holdfast.compatibility;
 
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
@@ -87,6 +88,7 @@ final class MonitoringProbe {
         var locks = Locks.on(node.store(), options -> options.meters(registry));
         var elections = Elections.on(store, options -> options.meters(registry));
         var leases = Leases.on(store, options -> options.meters(registry));
+        var partitions = Partitions.on(store, options -> options.meters(registry));
         var jobs = Jobs.on(node.store(), options -> options.meters(registry));
         var config =
             ConfigView.on(
@@ -96,6 +98,7 @@ final class MonitoringProbe {
       leases.grant(Client.TIMEOUT);
       leases.group("g").join(Bytes.EMPTY);
       elections.election("e");
+      StoredPartitions.ownAll(partitions, "p");
       StoredData.runOnce(jobs, "j", run -> {});
       config.ready(Client.TIMEOUT);
       for (Meter meter : registry.getMeters()) {

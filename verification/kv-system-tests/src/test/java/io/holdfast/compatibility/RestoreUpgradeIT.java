@@ -36,23 +36,16 @@ class RestoreUpgradeIT {
   @MethodSource("releasesWithLeases")
   void shouldDelayOnlyTheLeasesBucketAfterARestoreAndRejectOlderNodes(Build release)
       throws Exception {
+    Build older = release.isFourthReleaseOrLater() ? Build.RELEASES.get(0) : release;
     try (var servers = restore(release, Build.CURRENT)) {
-      var refusal = assertThrows(AssertionError.class, () -> servers.start(release));
+      var refusal = assertThrows(AssertionError.class, () -> servers.start(older));
       assertTrue(
           String.valueOf(refusal.getMessage()).contains("found version 7"), refusal::toString);
       servers.kill();
 
       servers.start(Build.CURRENT);
 
-      try (Client client = release.connect(servers.urls(), TTL);
-          var store = RemoteStore.connect(LibraryClient.options(servers.urls()));
-          var leases = Leases.on(store)) {
-        assertTrue(client.tryAcquire(Client.Access.MUTEX, Client.TIMEOUT).isPresent());
-        var member = leases.group("uploads").join(Bytes.EMPTY).member();
-        assertEquals(member, leases.group("uploads").members().get(0));
-        var lease = leases.grant(TTL);
-        assertThrows(UnavailableException.class, () -> lease.put("uploads", Bytes.EMPTY));
-      }
+      assertOnlyTheLeasesBucketIsDelayed(release, servers);
     }
   }
 
@@ -74,14 +67,35 @@ class RestoreUpgradeIT {
     try (var servers = restore(release, release)) {
       servers.start(Build.CURRENT);
 
-      try (var store = RemoteStore.connect(LibraryClient.options(servers.urls()));
-          var locks = Locks.on(store)) {
-        var refusal =
-            assertThrows(
-                LockTimeoutException.class, () -> locks.mutex("a").acquire(Duration.ofSeconds(2)));
-        assertTrue(
-            String.valueOf(refusal.getMessage()).contains("waits another 86"), refusal::toString);
+      if (release.isFourthReleaseOrLater()) {
+        assertOnlyTheLeasesBucketIsDelayed(release, servers); // Stored in snapshot format 7.
+      } else {
+        assertEveryLockIsDelayed(servers);
       }
+    }
+  }
+
+  private static void assertEveryLockIsDelayed(Servers servers) throws Exception {
+    try (var store = RemoteStore.connect(LibraryClient.options(servers.urls()));
+        var locks = Locks.on(store)) {
+      var refusal =
+          assertThrows(
+              LockTimeoutException.class, () -> locks.mutex("a").acquire(Duration.ofSeconds(2)));
+      assertTrue(
+          String.valueOf(refusal.getMessage()).contains("waits another 86"), refusal::toString);
+    }
+  }
+
+  private static void assertOnlyTheLeasesBucketIsDelayed(Build release, Servers servers)
+      throws Exception {
+    try (Client client = release.connect(servers.urls(), TTL);
+        var store = RemoteStore.connect(LibraryClient.options(servers.urls()));
+        var leases = Leases.on(store)) {
+      assertTrue(client.tryAcquire(Client.Access.MUTEX, Client.TIMEOUT).isPresent());
+      var member = leases.group("uploads").join(Bytes.EMPTY).member();
+      assertEquals(member, leases.group("uploads").members().get(0));
+      var lease = leases.grant(TTL);
+      assertThrows(UnavailableException.class, () -> lease.put("uploads", Bytes.EMPTY));
     }
   }
 

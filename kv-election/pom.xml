@@ -14,7 +14,6 @@
 
   <properties>
     <java.module.name>io.holdfast.election</java.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -34,12 +33,6 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
-    </dependency>
-    <!-- Tests hold elections to their promises on a plain NATS server, too. -->
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-net</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -42,12 +42,6 @@
       <artifactId>kv-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Tests hold locks to their promises on a plain NATS server, too. -->
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-net</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -1,4 +1,4 @@
-package io.holdfast.locks;
+package io.holdfast.nats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.Leases;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.testkit.Eventually;
@@ -36,7 +38,7 @@ class NatsServerGroupTest {
 
       Group group = leases.group("web");
       var events = new CopyOnWriteArrayList<String>();
-      group.observe(new GroupTest.Recorder(events));
+      group.observe(new Recorder(events));
       var staying = group.join(Bytes.utf8("a"));
       Eventually.until(LONG, "the first join", () -> events.contains("+a"));
 
@@ -54,6 +56,18 @@ class NatsServerGroupTest {
       Eventually.until(LONG, "a rejoin", () -> group.members().equals(List.of(staying.member())));
       staying.close();
       assertEquals(List.of(), group.members());
+    }
+  }
+
+  private record Recorder(List<String> events) implements Group.Observer {
+    @Override
+    public void onJoin(Group.Member member) {
+      events.add("+" + member.value().utf8());
+    }
+
+    @Override
+    public void onLeave(Group.Member member) {
+      events.add("-" + member.value().utf8());
     }
   }
 }

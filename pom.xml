@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>build/compiler</module>
     <module>bom</module>
     <module>kv-core</module>
     <module>verification/kv-testkit</module>
@@ -86,10 +87,9 @@
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <redisson.version>3.52.0</redisson.version>
 
-    <!-- Compile-time checkers -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.15</nullaway.version>
-    <errorprone.options>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</errorprone.options>
+    <!-- Compile-time checkers. Their versions are in build/compiler/pom.xml. -->
+    <maven.compiler.compilerId>javac-with-lint</maven.compiler.compilerId>
+    <errorprone.options>-XepDisableWarningsInGeneratedCode</errorprone.options>
     <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.options>
     <errorprone.main>${errorprone.options} ${nullaway.options}</errorprone.main>
     <errorprone.test>${errorprone.options} -Xep:NullAway:OFF</errorprone.test>
@@ -450,6 +450,13 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
+          <dependencies>
+            <dependency>
+              <groupId>io.holdfast</groupId>
+              <artifactId>holdfast-compiler</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+          </dependencies>
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
@@ -464,16 +471,12 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             </compilerArgs>
+            <!-- A jar without processors, because javac searches the class path if this list is empty. -->
             <annotationProcessorPaths>
               <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
+                <groupId>org.jspecify</groupId>
+                <artifactId>jspecify</artifactId>
+                <version>${jspecify.version}</version>
               </path>
             </annotationProcessorPaths>
           </configuration>
@@ -580,6 +583,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
                 <include>build/*.java</include>
+                <include>build/compiler/src/**/*.java</include>
                 <include>order-service/src/**/*.java</include>
               </includes>
               <googleJavaFormat>
@@ -724,6 +728,38 @@
       </activation>
       <properties>
         <excludedGroups>compatibility</excludedGroups>
+      </properties>
+    </profile>
+
+    <!-- build/test marks the modules that a change affects. The others are only compiled. -->
+    <profile>
+      <id>affected</id>
+      <activation>
+        <property>
+          <name>affectedOnly</name>
+        </property>
+        <file>
+          <exists>target/affected</exists>
+        </file>
+      </activation>
+      <properties>
+        <jcstress.skip>false</jcstress.skip>
+        <jcstress.all.skip>true</jcstress.all.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>unaffected</id>
+      <activation>
+        <property>
+          <name>affectedOnly</name>
+        </property>
+        <file>
+          <missing>target/affected</missing>
+        </file>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+        <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>
 
@@ -979,7 +1015,8 @@
         <spotless.check.skip>true</spotless.check.skip>
         <jcstress.all.skip>true</jcstress.all.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
-        <!-- Replaces Error Prone; javac rejects an empty argument. -->
+        <maven.compiler.compilerId>javac</maven.compiler.compilerId>
+        <!-- Replaces the options of Error Prone; javac rejects an empty argument. -->
         <errorprone.main>-Xlint:none</errorprone.main>
         <errorprone.test>-Xlint:none</errorprone.test>
         <errorprone.jcstress>-Xlint:none</errorprone.jcstress>

@@ -14,7 +14,6 @@
 
   <properties>
     <java.module.name>io.holdfast.kv</java.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -16,7 +16,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <java.module.name>io.holdfast.samples</java.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

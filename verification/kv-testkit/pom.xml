@@ -15,7 +15,6 @@
 
   <properties>
     <java.module.name>io.holdfast.testkit</java.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -79,7 +79,8 @@ class DocumentedCommandsTest {
   void shouldDocumentOnlyMavenCommandsThatAreValidForThisBuild() throws IOException {
     var shown = new ArrayList<>(DocumentedCommands.of(ROOT, "mvn"));
     for (Shown each : DocumentedCommands.of(ROOT, "build/test")) {
-      shown.add(new Shown(each.page(), each.line().replace("build/test ", "mvn -Dtest=")));
+      String line = each.line().replaceFirst("build/test --changed( [^-]\\S*)?", "mvn verify");
+      shown.add(new Shown(each.page(), line.replace("build/test ", "mvn -Dtest=")));
     }
     assertTrue(shown.size() > 12, "commands were not found: " + shown);
     var build = new Build();

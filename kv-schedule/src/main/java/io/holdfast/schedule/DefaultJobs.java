@@ -116,7 +116,7 @@ final class DefaultJobs implements Jobs {
     runners.limitRuns(how.maxConcurrentRuns());
     var spreading =
         how.isSpread()
-            ? new SpreadDispatcher(store, this::openBucket, runners, options, mailbox)
+            ? new SpreadDispatcher(store, this::openBucket, runners, options, supervisor)
             : null;
     spread = spreading;
     for (Job job : jobs) {
@@ -126,7 +126,7 @@ final class DefaultJobs implements Jobs {
       spreading.start(election);
       supervisor.start(spreading);
     } else {
-      var dispatcher = new JobDispatcher(this::openBucket, runners, options, mailbox);
+      var dispatcher = new JobDispatcher(this::openBucket, runners, options, supervisor);
       candidacy = election.startCandidacy(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
       supervisor.start(dispatcher.supervised(candidacy));
     }

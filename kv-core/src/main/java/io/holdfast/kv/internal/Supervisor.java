@@ -4,6 +4,9 @@ import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,6 +47,7 @@ public final class Supervisor {
   private final Mailbox mailbox;
   private final AtomicReference<@Nullable Error> unhandled = new AtomicReference<>();
   private final AtomicBoolean queued = new AtomicBoolean();
+  private final Set<Client> attached = new LinkedHashSet<>();
   private volatile @Nullable Error recovering;
   private volatile Scheduler.Cancellation timer = () -> {};
   private volatile boolean closed;
@@ -80,6 +84,15 @@ public final class Supervisor {
     if (closed) {
       timer.cancel();
     }
+  }
+
+  /** Supervises a part of the client too, after the client itself. Runs in the mailbox. */
+  void attach(Client part) {
+    attached.add(part);
+  }
+
+  void detach(Client part) {
+    attached.remove(part);
   }
 
   /** Ends the checks. Idempotent. */
@@ -131,6 +144,7 @@ public final class Supervisor {
       recovering = cause;
       unhandled.set(null);
       client.recover(cause);
+      List.copyOf(attached).forEach(part -> part.recover(cause));
       recovering = null;
     }
     try {
@@ -138,6 +152,7 @@ public final class Supervisor {
         log.error("Restarted {} after an error", name, cause);
       }
       client.check();
+      List.copyOf(attached).forEach(Client::check);
     } catch (Error e) {
       // Nothing is lost: the next check starts over.
     }

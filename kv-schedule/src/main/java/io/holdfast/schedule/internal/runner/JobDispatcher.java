@@ -31,10 +31,10 @@ public final class JobDispatcher implements TermListener {
       Supplier<CompletionStage<Bucket>> open,
       JobRunners runners,
       LocksOptions options,
-      Mailbox mailbox) {
+      Supervisor supervisor) {
     this.runners = runners;
-    this.mailbox = mailbox;
-    this.control = new ControlWatch(open, runners, options, mailbox);
+    this.mailbox = supervisor.mailbox();
+    this.control = new ControlWatch(open, runners, options, supervisor);
   }
 
   @Override
@@ -84,7 +84,6 @@ public final class JobDispatcher implements TermListener {
       @Override
       public void recover(Error cause) {
         runners.forEach(JobRunner::recover);
-        control.restart();
       }
 
       @Override
@@ -95,7 +94,6 @@ public final class JobDispatcher implements TermListener {
         } else {
           lead(term);
         }
-        control.check();
         runners.forEach(JobRunner::check);
       }
     };

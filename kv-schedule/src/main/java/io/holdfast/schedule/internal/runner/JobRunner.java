@@ -1,8 +1,9 @@
 package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.Transaction;
-import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
@@ -50,13 +51,18 @@ final class JobRunner {
   /** The poll interval while an earlier leader drains a run. */
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
 
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+
+  /** With jitter, jobs resume at most 1.5 times this long after the store recovers. */
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
   private JobSpec job;
   private final String owner;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
   private final RunSlots slots;
   private final JobListener events;
-  private final RetryBackoff failures;
+  private final Retry failures;
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private final CompletableFuture<Void> detached = new CompletableFuture<>();
 
@@ -103,7 +109,15 @@ final class JobRunner {
     this.scheduler = options.scheduler();
     this.mailbox = mailbox;
     this.events = events;
-    this.failures = new RetryBackoff("read or update job '" + job.name() + "'", options.random());
+    this.failures = retry("read or update job '" + job.name() + "'", options);
+  }
+
+  /** Creates the retry of an operation, such as "open the bucket". */
+  static Retry retry(String operation, LocksOptions options) {
+    return new Retry(
+        "Could not " + operation,
+        options.scheduler().clock(),
+        () -> new Backoff(MIN_BACKOFF, MAX_BACKOFF, options.random()));
   }
 
   /** Starts scheduling in a new term. */
@@ -320,7 +334,7 @@ final class JobRunner {
       return;
     }
     // Reset the backoff only here: a readable store may still reject every write.
-    failures.reset();
+    failures.succeeded();
     if (step instanceof Planner.Step.Start start && now.valid().getAsBoolean()) {
       start(now, start.run());
     } else if (step instanceof Planner.Step.Wait wait) {
@@ -413,7 +427,7 @@ final class JobRunner {
                         // Losing leadership is not a job failure, and the election reports it.
                         schedulePoll(
                             requestTerm.valid().getAsBoolean()
-                                ? failures.recordFailure(Waiting.causeOf(error))
+                                ? failures.failed(error)
                                 : LEADERSHIP_POLL_INTERVAL);
                       }
                     }));

@@ -61,10 +61,10 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
       Supplier<CompletionStage<Bucket>> open,
       JobRunners runners,
       LocksOptions options,
-      Mailbox mailbox) {
+      Supervisor supervisor) {
     this.runners = runners;
-    this.mailbox = mailbox;
-    this.control = new ControlWatch(open, runners, options, mailbox);
+    this.mailbox = supervisor.mailbox();
+    this.control = new ControlWatch(open, runners, options, supervisor);
     this.client = new PartitionClient(store, options, () -> {});
     this.worker =
         client.newWorker(
@@ -183,12 +183,10 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
   @Override
   public void recover(Error cause) {
     runners.forEach(JobRunner::recover);
-    control.restart();
   }
 
   @Override
   public void check() {
-    control.check();
     runners.forEach(JobRunner::check);
   }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.LogText;
@@ -22,13 +22,13 @@ class JobDispatcherTest {
   void shouldRateLimitLoggingOfFailuresToOpenTheBucket() {
     var time = new VirtualScheduler(5);
     var options = LocksOptions.on(time).bucket(Jobs.BUCKET).random(new SplittableRandom(5));
-    var mailbox = new Mailbox(time);
+    var supervisor = new Supervisor("the jobs", time);
     var duties =
         new JobDispatcher(
             () -> CompletableFuture.failedStage(new UnavailableException("planted")),
-            new JobRunners(options, mailbox),
+            new JobRunners(options, supervisor.mailbox()),
             options,
-            mailbox);
+            supervisor);
     Elections.on(InMemoryStore.open(time), options)
         .election("jobs")
         .startCandidacy(Bytes.EMPTY, duties);

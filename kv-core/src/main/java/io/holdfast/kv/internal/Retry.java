@@ -1,0 +1,88 @@
+package io.holdfast.kv.internal;
+
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.DurationText;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Paces and logs the consecutive failures of one operation. Not thread-safe. */
+public final class Retry {
+  private static final Logger log = LoggerFactory.getLogger(Retry.class);
+
+  /** Keeps a long outage from flooding the log. */
+  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final String problem;
+  private final Clock clock;
+  private final Supplier<Backoff> freshPauses;
+
+  /** Null after a success. */
+  private @Nullable Backoff pauses;
+
+  private int failures;
+  private long dueNanos;
+  private long loggedNanos;
+
+  /**
+   * Creates a retry without failures.
+   *
+   * @param problem starts each warning, such as "Cannot open the bucket"
+   */
+  public Retry(String problem, Clock clock, Supplier<Backoff> freshPauses) {
+    this.problem = problem;
+    this.clock = clock;
+    this.freshPauses = freshPauses;
+  }
+
+  /** Creates a retry whose pauses are short enough for a lease with this TTL. */
+  public static Retry within(Duration ttl, String problem, Clock clock, RandomGenerator random) {
+    return new Retry(
+        problem, clock, () -> new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), random));
+  }
+
+  /** Records a failure, and returns the pause before the next attempt. */
+  public Duration failed(Throwable error) {
+    if (pauses == null) {
+      pauses = freshPauses.get();
+    }
+    Duration pause = pauses.next();
+    long now = clock.nanos();
+    dueNanos = now + pause.toNanos();
+    if (++failures == 1 || now - loggedNanos >= LOG_INTERVAL_NANOS) {
+      loggedNanos = now;
+      Throwable cause = Waiting.causeOf(error);
+      log.atWarn()
+          .setCause(cause instanceof HoldfastException ? null : cause)
+          .log(
+              "{} (attempt {}); retrying in {}: {}",
+              problem,
+              failures,
+              DurationText.display(pause),
+              cause.getMessage());
+    }
+    return pause;
+  }
+
+  /** Records a success, after which the pauses start afresh. */
+  public void succeeded() {
+    failures = 0;
+    pauses = null;
+  }
+
+  /** Returns whether the last attempt failed. */
+  public boolean isFailing() {
+    return failures > 0;
+  }
+
+  /** Returns whether the next attempt may start. */
+  public boolean isDue() {
+    return failures == 0 || clock.nanos() - dueNanos >= 0;
+  }
+}

@@ -31,4 +31,6 @@ module io.holdfast.locks {
       io.holdfast.election,
       io.holdfast.schedule,
       io.holdfast.spring;
+  exports io.holdfast.locks.internal.session to
+      io.holdfast.election;
 }

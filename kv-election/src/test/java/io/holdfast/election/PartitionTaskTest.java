@@ -1,6 +1,7 @@
 package io.holdfast.election;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -162,5 +163,28 @@ class PartitionTaskTest {
     var refusal = assertThrows(InvalidArgumentException.class, () -> Partitions.on(plain));
 
     assertTrue(refusal.getMessage().startsWith("partitions need"), refusal.getMessage());
+  }
+
+  @Test
+  void shouldCompleteAWorkersCloseFutureAfterItsClientHasClosed() throws Exception {
+    var mayReturn = new CompletableFuture<Void>();
+    CompletableFuture<Void> closed;
+    try (var brief =
+        Partitions.on(store, options -> options.closeTimeout(Duration.ofMillis(200)))) {
+      var worker =
+          brief
+              .of("slow", List.of("acme"))
+              .run(
+                  (tenant, hold) -> {
+                    events.add("runs");
+                    mayReturn.join();
+                  });
+      assertEquals("runs", events.take());
+      closed = worker.closeAsync();
+    }
+
+    mayReturn.complete(null);
+
+    assertNull(closed.get());
   }
 }

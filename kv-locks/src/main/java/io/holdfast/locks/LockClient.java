@@ -83,7 +83,7 @@ final class LockClient implements Locks {
 
   private void restart(LossReason reason) {
     holds.abortAll(reason);
-    observations.forEach(HolderWatch::restart);
+    observations.forEach(HolderWatch::forgetReported);
   }
 
   Session session() {
@@ -238,7 +238,7 @@ final class LockClient implements Locks {
             session.after(longest, this::end);
           }
         });
-    return closed.copy();
+    return session.context.around(closed.copy());
   }
 
   private static void checkNotNegative(Duration longest) {
@@ -266,7 +266,7 @@ final class LockClient implements Locks {
   @Override
   public CompletableFuture<Void> closeAsync() {
     session.post(this::end);
-    return closed.thenAccept(left -> {});
+    return session.context.around(closed.thenAccept(left -> {}));
   }
 
   /** Ends all calls, observations and leases. Idempotent. */

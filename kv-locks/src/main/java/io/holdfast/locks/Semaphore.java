@@ -12,10 +12,11 @@ import java.util.concurrent.CompletableFuture;
  * <p>A semaphore limits concurrency but does not protect data: permits are held concurrently, so a
  * lower fencing token is not necessarily stale.
  *
- * <p>All callers must specify the same number of permits. While the semaphore is in use, another
- * number fails with {@link io.holdfast.kv.InvalidArgumentException}. An unused semaphore leaves
- * nothing in the store unless it was resized: {@link #resize} stores the new number permanently,
- * and callers may continue to specify the previous one.
+ * <p>While the semaphore has a holder or a waiter, all callers must specify the same number of
+ * permits, and another number fails with {@link io.holdfast.kv.InvalidArgumentException}. To change
+ * the number in a rolling deployment, use {@link #allowingOtherSizes}. An unused semaphore accepts
+ * any number, and leaves nothing in the store after 15 seconds, unless it was resized: {@link
+ * #resize} stores the new number permanently, and callers may continue to specify the previous one.
  */
 public interface Semaphore extends Acquirable {
   /** The maximum number of permits. */
@@ -23,6 +24,19 @@ public interface Semaphore extends Acquirable {
 
   /** The maximum number of permits in one hold. */
   int MAX_PERMITS_PER_HOLD = 256;
+
+  /**
+   * Returns a view that can be used while other callers specify another number of permits, as in a
+   * rolling deployment. Neither side fails, even if the others do not use this view. Each caller is
+   * admitted only within its own number, so the largest number bounds the holders. A number that
+   * {@link #resize} has stored replaces all of them.
+   *
+   * @return the view
+   */
+  default Semaphore allowingOtherSizes() {
+    throw new UnsupportedOperationException(
+        "this implementation does not support allowingOtherSizes");
+  }
 
   /**
    * Returns a view in which each hold has several permits. They are granted all at once and

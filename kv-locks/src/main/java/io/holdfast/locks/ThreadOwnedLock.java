@@ -13,10 +13,11 @@ import java.util.concurrent.locks.Lock;
  * in-process lock, this lock can be lost; see {@link #unlock}. Pass {@link #currentToken} to the
  * protected resource.
  *
- * <p>After a loss, locking again throws {@link LockLostException}, because the enclosing code is no
- * longer protected. That ends when the thread has unlocked, or has learned of the loss from {@link
- * #isHeldByCurrentThread} or {@link #getHoldCount}. Of the lost holds that a thread never unlocks,
- * only the 16 newest are sure to be remembered.
+ * <p>After a loss, the thread's next attempt to lock throws {@link LockLostException}, because the
+ * enclosing code is no longer protected. It does not throw if the thread has unlocked, or has
+ * called {@link #isHeldByCurrentThread}, {@link #getHoldCount} or {@link #isLocked} since the loss.
+ * A missed unlock therefore costs at most one failed call. Of the lost holds that a thread never
+ * unlocks, only the 16 newest are sure to be remembered.
  */
 public interface ThreadOwnedLock extends Lock {
   /**
@@ -37,7 +38,7 @@ public interface ThreadOwnedLock extends Lock {
 
   /**
    * Acquires the lock only if it is free and has no waiters. Waits uninterruptibly for the store's
-   * reply, for at most 3 seconds.
+   * reply, for at most one lease TTL, which outlasts a failover.
    *
    * @throws LockLostException if this is a reentrant call and the lock has been lost
    * @throws io.holdfast.kv.UnavailableException if the store is unreachable

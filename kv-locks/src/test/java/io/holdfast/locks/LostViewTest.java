@@ -79,15 +79,41 @@ class LostViewTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldRefuseReentryUntilTheLossIsAcknowledged(View view) {
+  void shouldRefuseReentryIntoALostLock(View view) {
     var lock = lock(view, "a");
     lock.lock();
     overrun();
 
     assertThrows(LockLostException.class, lock::lock);
-    assertThrows(LockLostException.class, lock::tryLock);
 
     assertThrows(LockOwnershipException.class, lock::unlock);
+    assertTrue(lock.tryLock());
+    lock.unlock();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldFailOnlyOneCallAfterAnUnlockWasSkippedWithoutACheck(View view) {
+    var lock = lock(view, "a");
+    lock.lock();
+    overrun();
+
+    assertThrows(LockLostException.class, lock::tryLock);
+
+    assertTrue(lock.tryLock());
+    lock.unlock();
+    assertFalse(lock.isLocked());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldAllowRelockingAfterIsLockedHasRevealedTheLoss(View view) {
+    var lock = lock(view, "a");
+    lock.lock();
+    overrun();
+
+    assertFalse(lock.isLocked());
+
     assertTrue(lock.tryLock());
     lock.unlock();
   }

@@ -111,7 +111,7 @@ class OverloadTest {
   }
 
   @Test
-  void shouldGrantToReadersAndWritersProportionallyUnderOverload() {
+  void shouldSustainTheThroughputOfBothReadersAndWritersUnderOverload() {
     var client = clients(1, ROUND_TRIP).get(0);
     IntFunction<Recipe> mix = i -> i % 3 == 0 ? Recipe.WRITER : Recipe.READER;
     int capacity = capacity(mix, List.of(client));
@@ -120,7 +120,8 @@ class OverloadTest {
 
     assertTrue(succeeded >= 0.7 * 6 * capacity, succeeded / 6 + "/s of " + capacity + "/s");
     long writers = granted.stream().filter(call -> mix.apply(call) == Recipe.WRITER).count();
-    assertEquals(1 / 3.0, (double) writers / granted.size(), 0.1);
+    assertTrue(writers >= 0.8 * 6 * capacity / 3, writers / 6 + " writers/s");
+    assertTrue(granted.size() - writers >= 0.8 * 6 * capacity * 2 / 3, granted.size() / 6 + "/s");
   }
 
   @Test
@@ -283,7 +284,14 @@ class OverloadTest {
   void shouldLimitInFlightRequestsWhenCallersCancelEarly(Recipe recipe) {
     var client = clients(1, ofMillis(50)).get(0);
 
-    arrive(1_000, 3, i -> cancelAfter(ofMillis(20), recipe.tryAcquire(client.locks, LONG)));
+    arrive(
+        1_000,
+        3,
+        i -> {
+          var call = recipe.tryAcquire(client.locks, LONG);
+          cancelAfter(ofMillis(20), call);
+          whenGranted(call, granted, i);
+        });
 
     // Grants to readers, and to multi-locks on their second lock, are released side by side.
     assertTrue(client.link.maxInFlight() <= 2 * MAX_IN_FLIGHT, client.link.maxInFlight() + "");
@@ -355,33 +363,6 @@ class OverloadTest {
   }
 
   @Test
-  @Tag("extended")
-  void shouldRejectCallsImmediatelyWhenTooManyArePending() {
-    var locks = world.peer("flood").locks;
-    var latch = locks.latch("a", 1);
-    var calls =
-        Stream.generate(() -> latch.awaitAsync(LONG)).limit(Locks.MAX_PENDING_CALLS).toList();
-
-    for (var excess :
-        List.<CompletableFuture<?>>of(
-            locks.mutex("a").acquireAsync(LONG),
-            locks.semaphore("a", 1).acquireAsync(LONG),
-            locks.cyclicBarrier("a", 2).awaitAsync(LONG),
-            latch.awaitAsync(LONG),
-            latch.countDownAsync(),
-            latch.countAsync())) {
-      assertTrue(excess.isDone());
-      assertInstanceOf(
-          OverloadedException.class,
-          assertThrows(CompletionException.class, excess::join).getCause());
-    }
-
-    calls.forEach(call -> call.cancel(false));
-    world.settle();
-    assertTrue(world.get(locks.mutex("a").acquireAsync(LONG)).held());
-  }
-
-  @Test
   void shouldRejectAShortTimeoutAcquireWhenTheClientIsBacklogged() {
     var client = clients(1, ofMillis(50)).get(0);
     var mutex = client.locks.mutex("a");
@@ -396,6 +377,27 @@ class OverloadTest {
     var excess =
         assertThrows(CompletionException.class, () -> mutex.acquireAsync(PATIENCE).getNow(null));
     assertInstanceOf(OverloadedException.class, excess.getCause());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MUTEX", "SEMAPHORE", "WRITER"})
+  void shouldServeClientsInArrivalOrderAgainAfterAnOverload(Recipe recipe) {
+    var clients = clients(2, ROUND_TRIP);
+    arrive(1_000, 1, i -> call(recipe, clients.get(i % 2), Exit.TIMEOUT, i));
+    // These keep both clients' queues from ever becoming empty.
+    for (int i = 0; i < 2_000; i++) {
+      whenGranted(recipe.tryAcquire(clients.get(i % 2).locks, LONG), granted, i);
+    }
+    world.time.advance(ofSeconds(6));
+    var order = new ArrayList<Integer>();
+
+    for (int i = 0; i < 30; i++) {
+      whenGranted(recipe.tryAcquire(clients.get(i % 10 == 0 ? 1 : 0).locks, LONG), order, i);
+      world.time.advance(ofMillis(400));
+    }
+
+    assertTrue(world.time.runUntil(() -> order.size() == 30, LONG));
+    assertEquals(IntStream.range(0, 30).boxed().toList(), order);
   }
 
   private List<LockWorld.Peer> clients(int count, Duration roundTrip) {

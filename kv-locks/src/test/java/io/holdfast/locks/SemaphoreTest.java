@@ -17,8 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("G30")
 class SemaphoreTest {
@@ -125,7 +128,8 @@ class SemaphoreTest {
     var error = assertThrows(CompletionException.class, refused::join);
     var cause = assertInstanceOf(InvalidArgumentException.class, error.getCause());
     assertEquals(
-        "semaphore 'a' has 2 permits, not 3: use the same number everywhere, or resize it",
+        "semaphore 'a' has 2 permits, not 3: use the same number everywhere, resize it,"
+            + " or call allowingOtherSizes()",
         cause.getMessage());
   }
 
@@ -295,5 +299,67 @@ class SemaphoreTest {
 
     assertThrows(CompletionException.class, () -> acquire(two(bob)));
     assertTrue(acquire(bob.locks.semaphore("a", 1)).held());
+  }
+
+  @Test
+  void shouldAcceptAnyNumberOfPermitsAsSoonAsItIsUnused() {
+    var old = two(alice);
+    world.get(acquire(old).releaseAsync());
+
+    var held = Stream.generate(() -> acquire(bob.locks.semaphore("a", 3))).limit(3).toList();
+
+    assertThrows(CompletionException.class, () -> acquire(old));
+    held.forEach(hold -> world.get(hold.releaseAsync()));
+    assertTrue(acquire(old).held());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldLimitEachCallerToItsOwnNumberWhenOtherSizesAreAllowed(boolean oldFirst) {
+    var old = two(alice);
+    var next = bob.locks.semaphore("a", 3).allowingOtherSizes();
+    var first = acquire(oldFirst ? old : next);
+    world.time.advance(Duration.ofMinutes(1));
+    acquire(oldFirst ? next : old);
+
+    assertTrue(world.get(old.tryAcquireAsync()).isEmpty());
+    var third = acquire(next);
+    assertTrue(world.get(next.tryAcquireAsync()).isEmpty());
+    var waiting = queue(old);
+    world.get(first.releaseAsync());
+    world.get(third.releaseAsync());
+    assertTrue(world.get(waiting).held());
+  }
+
+  @Test
+  void shouldFollowAResizeWhenOtherSizesAreAllowed() {
+    var any = bob.locks.semaphore("a", 1).allowingOtherSizes();
+    acquire(any);
+
+    world.get(two(alice).resizeAsync(2));
+
+    assertTrue(world.get(any.tryAcquireAsync()).isPresent());
+    assertTrue(world.get(any.tryAcquireAsync()).isEmpty());
+  }
+
+  @Test
+  void shouldKeepAcceptingThePreviousNumberWhenAResizeIsRepeated() {
+    acquire(two(alice));
+
+    world.get(bob.locks.semaphore("a", 5).resizeAsync(5));
+    world.get(bob.locks.semaphore("a", 5).resizeAsync(5));
+
+    assertTrue(acquire(two(alice)).held());
+  }
+
+  @Test
+  void shouldFollowSeveralResizesWithHoldsOfSeveralPermits() {
+    var semaphore = two(alice);
+    world.get(world.get(semaphore.permits(2).acquireAsync(LONG)).releaseAsync());
+
+    world.get(two(bob).resizeAsync(3));
+    world.get(bob.locks.semaphore("a", 3).resizeAsync(4));
+
+    assertTrue(world.get(semaphore.permits(4).acquireAsync(LONG)).held());
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,6 +183,24 @@ class ShortTimeoutTest {
     get(held.releaseAsync());
     world.time().advance(Duration.ofSeconds(1));
     assertTrue(get(mutex.tryAcquireAsync(SHORT)).isPresent());
+  }
+
+  @Test
+  void shouldOutlastAFailoverInTryLockWithoutArguments() throws Exception {
+    var failing = new LockWorld(1);
+    var peer = failing.peer("peer");
+    peer.acquire("creates the lease");
+    peer.link.cut();
+    var locked = new FutureTask<Boolean>(peer.locks.mutex("a").asLock()::tryLock);
+    var thread = new Thread(locked);
+
+    thread.start();
+    Eventually.until(LONG, "the thread waits", () -> thread.getState() == Thread.State.WAITING);
+    failing.time.advance(Duration.ofSeconds(4));
+    peer.link.heal();
+    failing.time.advance(Duration.ofSeconds(6));
+
+    assertTrue(locked.get());
   }
 
   private <T> T get(CompletionStage<T> stage) {

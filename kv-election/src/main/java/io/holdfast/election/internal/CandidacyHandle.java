@@ -10,6 +10,7 @@ import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
+import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ public final class CandidacyHandle implements Candidacy {
   private final MutexElection election;
   private final TermHandler terms;
   private final Duration closeTimeout;
+  private final CallerContext context;
   private final TermLoop loop;
 
   CandidacyHandle(
@@ -38,6 +40,7 @@ public final class CandidacyHandle implements Candidacy {
       Consumer<CandidacyHandle> whenClosed) {
     this.election = election;
     this.terms = terms;
+    this.context = CallerContext.of(options);
     this.closeTimeout = options.closeTimeout();
     this.loop =
         new TermLoop(election, value, terms, options, shared, () -> whenClosed.accept(this));
@@ -69,7 +72,7 @@ public final class CandidacyHandle implements Candidacy {
 
   @Override
   public CompletableFuture<Void> resignAsync() {
-    return loop.resign();
+    return context.around(loop.resign());
   }
 
   @Override
@@ -80,11 +83,13 @@ public final class CandidacyHandle implements Candidacy {
 
   @Override
   public CompletableFuture<Boolean> resignToAsync(String candidate) {
-    return election
-        .waiting(candidate)
-        .thenCompose(
-            next ->
-                next.map(this::resignTo).orElseGet(() -> CompletableFuture.completedFuture(false)));
+    return context.around(
+        election
+            .waiting(candidate)
+            .thenCompose(
+                next ->
+                    next.map(this::resignTo)
+                        .orElseGet(() -> CompletableFuture.completedFuture(false))));
   }
 
   private CompletableFuture<Boolean> resignTo(LockStatus.Waiter next) {
@@ -100,7 +105,7 @@ public final class CandidacyHandle implements Candidacy {
 
   @Override
   public CompletableFuture<Void> pauseAsync() {
-    return loop.pause();
+    return context.around(loop.pause());
   }
 
   @Override
@@ -128,7 +133,7 @@ public final class CandidacyHandle implements Candidacy {
 
   @Override
   public CompletableFuture<Void> closeAsync() {
-    return loop.close();
+    return context.around(loop.close());
   }
 
   /** Starts closing, and returns what the calling thread can wait for: not its own work. */

@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.locks.Group;
 import java.time.Duration;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class Membership {
     this.id = id;
     this.restartDelay = restartDelay;
     this.known = known;
-    this.retry = new Retry(context, "join the workers", this::advance);
+    this.retry = context.retry("join the workers");
   }
 
   /** Takes the next step, if there is one. */
@@ -65,7 +66,7 @@ final class Membership {
       retry.succeeded();
     } catch (CompletionException e) {
       sent = null;
-      retry.failed(e);
+      context.after(retry.failed(e), this::advance);
     }
     request = null;
   }

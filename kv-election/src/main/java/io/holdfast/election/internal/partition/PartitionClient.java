@@ -20,6 +20,7 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -127,16 +128,18 @@ public final class PartitionClient implements Partitions {
   @Override
   public CompletableFuture<Map<String, Owner>> ownersAsync(String set) {
     var keys = PartitionKeys.of(set);
-    return store
-        .bucketAsync(options.bucket())
-        .thenCompose(bucket -> bucket.entriesAsync(PartitionReport.LOCKS))
-        .thenApply(found -> PartitionReport.owners(keys, found.items()))
-        .exceptionallyCompose(
-            error ->
-                Waiting.causeOf(error) instanceof NotFoundException
-                    ? CompletableFuture.completedStage(Map.of())
-                    : CompletableFuture.failedStage(error))
-        .toCompletableFuture();
+    var owners =
+        store
+            .bucketAsync(options.bucket())
+            .thenCompose(bucket -> bucket.entriesAsync(PartitionReport.LOCKS))
+            .thenApply(found -> PartitionReport.owners(keys, found.items()))
+            .exceptionallyCompose(
+                error ->
+                    Waiting.causeOf(error) instanceof NotFoundException
+                        ? CompletableFuture.completedStage(Map.of())
+                        : CompletableFuture.failedStage(error))
+            .toCompletableFuture();
+    return CallerContext.of(options).around(owners);
   }
 
   private CompletableFuture<Void> closeWorkers(Function<Worker, CompletableFuture<Void>> close) {

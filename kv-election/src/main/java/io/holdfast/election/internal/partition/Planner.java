@@ -5,6 +5,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Observation;
@@ -52,7 +53,7 @@ final class Planner implements Group.Observer {
     this.context = context;
     this.term = term;
     this.plan = new PlanWatch(context, context.keys().plans(), this::changed);
-    this.retry = new Retry(context, "store the assignment", this::changed);
+    this.retry = context.retry("store the assignment");
   }
 
   Leadership term() {
@@ -211,7 +212,7 @@ final class Planner implements Group.Observer {
     }
     if (error != null) {
       // If the write was applied after all, the watch reports it.
-      retry.failed(error);
+      context.after(retry.failed(error), this::changed);
       return;
     }
     if (result instanceof Transaction.Result.Committed committed) {

@@ -11,6 +11,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.locks.internal.session.CallerContext;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -172,8 +174,16 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       context.supervisor().close();
       events.closed(this);
       client.unregister(this);
-      // On another thread, because dependent stages may block.
+      completeClose();
+    }
+  }
+
+  /** Completes on another thread if there still is one, because dependent stages may block. */
+  private void completeClose() {
+    try {
       context.options().scheduler().execute(() -> closed.complete(null));
+    } catch (RejectedExecutionException clientClosed) {
+      closed.complete(null);
     }
   }
 
@@ -181,7 +191,6 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   public void recover(Error cause) {
     queued.set(false);
     forEachCandidacy(candidacy -> candidacy.recover(cause));
-    share.reopen();
     if (planner != null) {
       plan(planner.term());
     }
@@ -275,7 +284,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       closing = true;
       changed();
     }
-    return closed.copy();
+    return CallerContext.of(context.options()).around(closed.copy());
   }
 
   /** Starts closing, and returns what the calling thread can wait for: not its own task. */

@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
@@ -31,6 +32,12 @@ record WorkerContext(
 
   Scheduler.Cancellation after(Duration delay, Runnable task) {
     return supervisor.scheduler().schedule(delay, () -> run(task));
+  }
+
+  /** Creates the retry of an operation, such as "join the workers". */
+  Retry retry(String operation) {
+    String problem = "Cannot " + operation + " of '" + keys.set() + "'";
+    return Retry.within(options.leaseTtl(), problem, options.scheduler().clock(), options.random());
   }
 
   long nanos() {

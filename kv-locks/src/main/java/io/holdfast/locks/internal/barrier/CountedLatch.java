@@ -9,6 +9,7 @@ import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.Update;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -58,13 +59,14 @@ public final class CountedLatch implements Latch {
     return count("=" + session.newId());
   }
 
+  /** A retried or delayed request counts only once, because the latch lists the part. */
   private CompletableFuture<Void> count(String part) {
-    return session.calls.limit(
+    return session.update(
         "count down " + latch,
-        () -> {
-          CompletableFuture<Void> counted = session.futures.create();
-          session.post(() -> new CountDown(session, latch, part, counted).start());
-          return counted;
+        bucket -> bucket.getAsync(latch.key()),
+        (found, uncertain) -> {
+          var state = LatchState.of(latch, found.orElse(null));
+          return Update.Step.commit(state.isDone(part) ? null : state.countDown(part));
         });
   }
 

@@ -18,7 +18,4 @@ public interface AcquireAttempt {
     cancel();
     sealed.run();
   }
-
-  /** Leaves the queue early. The attempt then ends with a grant that came first, or a restart. */
-  default void withdraw() {}
 }

@@ -4,16 +4,15 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
-import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.Update;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,37 +20,18 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Forcibly removes the lock entry that has a given token. Retries for at most one lease TTL.
- * Confined to the session's mailbox.
- */
+/** Forcibly removes the lock entry that has a given token. */
 public final class Eviction {
   private static final Logger log = LoggerFactory.getLogger(Eviction.class);
 
   private final Session session;
-  private final String where;
   private final Function<Entry, Operation> release;
   private final FencingToken token;
-  private final CompletableFuture<Boolean> evicted;
-  private final Backoff backoff;
-  private final long began;
 
-  /** Whether an earlier request may have been applied. */
-  private boolean uncertain;
-
-  private Eviction(
-      Session session,
-      String where,
-      Function<Entry, Operation> release,
-      FencingToken token,
-      CompletableFuture<Boolean> evicted) {
+  private Eviction(Session session, Function<Entry, Operation> release, FencingToken token) {
     this.session = session;
-    this.where = where;
     this.release = release;
     this.token = token;
-    this.evicted = evicted;
-    this.backoff = session.backoff();
-    this.began = session.clock.nanos();
   }
 
   /**
@@ -63,37 +43,30 @@ public final class Eviction {
    */
   public static CompletableFuture<Boolean> begin(
       Session session, String where, Function<Entry, Operation> release, FencingToken token) {
-    CompletableFuture<Boolean> evicted = session.futures.create();
-    session.post(() -> new Eviction(session, where, release, token, evicted).refresh());
-    return session.context.around(evicted);
+    return session.update(
+        "evict the holder of '" + where + "'",
+        bucket -> bucket.entriesAsync(where),
+        new Eviction(session, release, token)::decide);
   }
 
-  private void refresh() {
-    session.request(bucket -> bucket.entriesAsync(where), this::decide, this::failed);
+  private Update.Step<Boolean> decide(Listing<Entry> found, boolean uncertain) {
+    for (Entry lock : found.items()) {
+      if (LockRecord.token(lock).equals(token)) {
+        return new Update.Step<>(bucket -> evict(bucket, lock, found.items()), true);
+      }
+    }
+    return new Update.Step<>(null, uncertain);
   }
 
-  private void decide(Listing<Entry> found) {
-    found.items().stream()
-        .filter(entry -> LockRecord.token(entry).equals(token))
-        .findFirst()
-        .ifPresentOrElse(lock -> evict(lock, found.items()), () -> done(uncertain));
-  }
-
-  private void evict(Entry lock, List<Entry> all) {
-    session.request(
-        bucket -> session.isPlain() ? purge(bucket, lock) : handOver(bucket, lock, all),
-        taken -> {
-          if (taken) {
-            log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
-            done(true);
-          } else {
-            session.after(backoff.next(), this::refresh);
-          }
-        },
-        error -> {
-          uncertain |= error instanceof IndeterminateException;
-          failed(error);
-        });
+  private CompletionStage<Boolean> evict(Bucket bucket, Entry lock, List<Entry> all) {
+    return (session.isPlain() ? purge(bucket, lock) : handOver(bucket, lock, all))
+        .thenApply(
+            evicted -> {
+              if (evicted) {
+                log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
+              }
+              return evicted;
+            });
   }
 
   private CompletionStage<Boolean> handOver(Bucket bucket, Entry lock, List<Entry> all) {
@@ -125,23 +98,5 @@ public final class Eviction {
                 Waiting.causeOf(error) instanceof WrongRevisionException
                     ? CompletableFuture.completedStage(false)
                     : CompletableFuture.failedStage(error));
-  }
-
-  private void failed(Throwable error) {
-    boolean mayRetry = session.clock.nanos() - began < session.options.leaseTtl().toNanos();
-    if (mayRetry && Session.isRetryable(error)) {
-      session.after(backoff.next(), this::refresh);
-    } else {
-      var failure =
-          uncertain
-              ? new IndeterminateException(
-                  "the outcome of the eviction is unknown: check the lock's holder", error)
-              : error;
-      session.runOutside(() -> evicted.completeExceptionally(failure));
-    }
-  }
-
-  private void done(boolean takenAway) {
-    session.runOutside(() -> evicted.complete(takenAway));
   }
 }

@@ -16,6 +16,7 @@ import io.holdfast.locks.LossRecord;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.protocol.HoldKeys;
+import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.EvictionMonitor;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.LeaseTerm;
@@ -45,6 +46,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private final SessionLease lease;
   private final HoldKeys keys;
   private final String attempt;
+  private final RequesterId requester;
   private final FencingToken token;
   private final HoldSpan span;
   private final HoldPhase phase;
@@ -62,24 +64,33 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private volatile boolean keptOnClose;
 
   private HeldLock(
-      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
+      HoldRegistry registry,
+      Granted granted,
+      Acquisition.Request request,
+      FencingToken token,
+      long revision) {
     this.registry = registry;
     this.session = registry.session();
     this.lease = granted.lease();
     this.keys = granted.keys();
     this.token = token;
-    this.span = new HoldSpan(session.clock, times);
+    this.span = new HoldSpan(session.clock, request.times());
+    this.requester = request.requester();
     this.phase = new HoldPhase(lease.term(), span);
     this.callbacks = new StateCallbacks(keys.name(), session.scheduler, session::runOutside);
     this.attempt = granted.id();
     this.entry = granted.entry(token, revision, span);
-    this.renewalWaiters = new RenewalWaiters(session, this, lease, span);
+    this.renewalWaiters = new RenewalWaiters(this, lease, span);
   }
 
   /** Creates and registers the handle of a grant, and starts tracking its lease. */
   public static HeldLock begin(
-      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
-    var held = new HeldLock(registry, granted, times, token, revision);
+      HoldRegistry registry,
+      Granted granted,
+      Acquisition.Request request,
+      FencingToken token,
+      long revision) {
+    var held = new HeldLock(registry, granted, request, token, revision);
     registry.register(held);
     held.track();
     return held;
@@ -162,6 +173,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return keys;
   }
 
+  /** Returns the thread that acquired the hold, which a shared ticket's ID does not name. */
+  public RequesterId requester() {
+    return requester;
+  }
+
   public LeaseRef owner() {
     return lease.ref();
   }
@@ -234,9 +250,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     if (isOver()) {
       return CompletableFuture.failedFuture(notHeld());
     }
-    CompletableFuture<Void> ensured = session.futures.create();
-    session.post(() -> renewalWaiters.ensure(least, ensured));
-    return session.context.around(ensured);
+    return session.call(
+        "renew lock '" + name() + "'", ensured -> renewalWaiters.ensure(least, ensured));
   }
 
   @Deprecated
@@ -263,16 +278,14 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     if (isOver()) {
       return CompletableFuture.failedFuture(notHeld());
     }
-    CompletableFuture<Void> shown = session.futures.create();
-    session.post(
-        () ->
+    return session.call(
+        "update the value of lock '" + name() + "'",
+        updated ->
             entry.publish(
                 value,
                 () -> !isOver(),
-                () -> answer(() -> shown.complete(null)),
-                error ->
-                    answer(() -> shown.completeExceptionally(error == null ? notHeld() : error))));
-    return session.context.around(shown);
+                () -> updated.complete(null),
+                error -> updated.completeExceptionally(error == null ? notHeld() : error)));
   }
 
   @Deprecated

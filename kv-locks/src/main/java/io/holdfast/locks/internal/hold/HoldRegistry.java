@@ -15,16 +15,16 @@ public final class HoldRegistry {
   private final Set<HeldLock> holds = new LinkedHashSet<>();
   private final ThreadHolds threadHolds = new ThreadHolds();
   private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
-  private volatile OverloadControl overload;
+  private volatile Admission admission;
   private @Nullable Runnable onEmpty;
 
   public HoldRegistry(Session session) {
     this.session = session;
-    this.overload = new OverloadControl(session);
+    this.admission = new Admission(session);
   }
 
-  OverloadControl overload() {
-    return overload;
+  public Admission admission() {
+    return admission;
   }
 
   public Session session() {
@@ -70,7 +70,7 @@ public final class HoldRegistry {
   /** Ends all holds and forgets the backlog, after an error has ended the leases. */
   public void abortAll(LossReason reason) {
     all().forEach(held -> held.abort(reason));
-    overload = new OverloadControl(session);
+    admission = new Admission(session);
   }
 
   void register(HeldLock held) {

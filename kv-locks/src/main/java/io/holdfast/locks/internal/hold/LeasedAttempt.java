@@ -60,11 +60,4 @@ public final class LeasedAttempt implements AcquireAttempt {
       begun.cancel(sealed);
     }
   }
-
-  @Override
-  public void withdraw() {
-    if (begun != null) {
-      begun.withdraw();
-    }
-  }
 }

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,24 +25,29 @@ import org.jspecify.annotations.Nullable;
  * ThreadHolds} tracks the owning threads.
  */
 public final class LockView implements ThreadOwnedLock {
+  /** Starts a call for a thread that will block on it. */
+  public interface Acquire {
+    /** Queues if {@code timeout} is positive, and waits for an answer for at most {@code limit}. */
+    CompletableFuture<? extends Optional<? extends Hold>> begin(Duration timeout, Duration limit);
+  }
+
   private final Session session;
   private final ThreadHolds holds;
   private final String name;
   private final Source source;
-  private final Function<Duration, CompletableFuture<? extends Optional<? extends Hold>>> acquire;
+  private final Acquire acquire;
   private final Supplier<CompletableFuture<Boolean>> locked;
 
   /**
    * Creates a view.
    *
-   * @param acquire starts a call with the given timeout, for a thread that will block on it
    * @param locked reads whether anyone holds the lock
    */
   public LockView(
       HoldRegistry registry,
       String name,
       Source source,
-      Function<Duration, CompletableFuture<? extends Optional<? extends Hold>>> acquire,
+      Acquire acquire,
       Supplier<CompletableFuture<Boolean>> locked) {
     this.session = registry.session();
     this.holds = registry.threadHolds();
@@ -56,7 +60,7 @@ public final class LockView implements ThreadOwnedLock {
   @Override
   public void lock() {
     if (!reenter()) {
-      enter(uninterrupted(acquire.apply(Session.NEVER)).orElseThrow());
+      enter(uninterrupted(acquire.begin(Session.NEVER, Session.NEVER)).orElseThrow());
     }
   }
 
@@ -69,7 +73,8 @@ public final class LockView implements ThreadOwnedLock {
 
   @Override
   public boolean tryLock() {
-    return reenter() || entered(uninterrupted(acquire.apply(Duration.ZERO)));
+    return reenter()
+        || entered(uninterrupted(acquire.begin(Duration.ZERO, session.options.leaseTtl())));
   }
 
   @Override
@@ -84,7 +89,8 @@ public final class LockView implements ThreadOwnedLock {
     return reenter()
         || entered(
             Acquirer.await(
-                acquire.apply(timeout), held -> held.ifPresent(Acquirer::releaseUnclaimed)));
+                acquire.begin(timeout, Acquirer.limit(timeout)),
+                held -> held.ifPresent(Acquirer::releaseUnclaimed)));
   }
 
   /**
@@ -98,14 +104,27 @@ public final class LockView implements ThreadOwnedLock {
   }
 
   private @Nullable OwnHold active() {
-    OwnHold own = holds.current(name, source);
-    if (own == null || own.isDisowned()) {
-      return null;
-    }
-    if (!isHeld(own)) {
-      throw new LockLostException(name, own.held.token(), own.held.state());
+    OwnHold own = current();
+    if (own != null && !isHeld(own)) {
+      var lost = new LockLostException(name, own.held.token(), own.held.state());
+      // The thread may have skipped its unlock, so this must not fail for good.
+      disown(own);
+      throw lost;
     }
     return own;
+  }
+
+  private @Nullable OwnHold current() {
+    OwnHold own = holds.current(name, source);
+    return own == null || own.isDisowned() ? null : own;
+  }
+
+  private static void disown(OwnHold own) {
+    own.disown();
+    if (!own.isOver()) {
+      // A later renewal would revive a hold that is in doubt, and nobody would unlock it.
+      var unused = own.held.releaseAsync();
+    }
   }
 
   private boolean isHeld(OwnHold own) {
@@ -191,24 +210,25 @@ public final class LockView implements ThreadOwnedLock {
 
   @Override
   public int getHoldCount() {
-    OwnHold own = holds.current(name, source);
-    if (own == null || own.isDisowned()) {
+    OwnHold own = current();
+    if (own != null && !isHeld(own)) {
+      disown(own);
       return 0;
     }
-    if (isHeld(own)) {
-      return own.entries;
-    }
-    own.disown();
-    if (!own.isOver()) {
-      // A later renewal would revive a hold that is in doubt, and nobody would unlock it.
-      var unused = own.held.releaseAsync();
-    }
-    return 0;
+    return own == null ? 0 : own.entries;
   }
 
   @Override
   public boolean isLocked() {
-    return uninterrupted(locked.get());
+    try {
+      return uninterrupted(locked.get());
+    } finally {
+      // A guard may skip the unlock after either outcome.
+      OwnHold own = current();
+      if (own != null && own.isOver()) {
+        disown(own);
+      }
+    }
   }
 
   private OwnHold own() {

@@ -36,7 +36,6 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
   public final AttemptListener listener;
   public final AttemptRequests requests;
   private LocalQueues.@Nullable Place place;
-  private boolean withdrawing;
 
   public QueuedAttempt(
       Session session,
@@ -177,19 +176,6 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
     new Release(
             session, keys(), id(), record.lease(), held.revision(), lease.term()::ended, done -> {})
         .begin();
-  }
-
-  @Override
-  public final void withdraw() {
-    if (place != null && !withdrawing && !requests.over()) {
-      withdrawing = true;
-      resolveOutcome();
-    }
-  }
-
-  /** Returns whether the attempt is removing its own ticket. */
-  protected final boolean isWithdrawing() {
-    return withdrawing;
   }
 
   /** Resolves an unknown outcome by sealing the attempt and then reading the lock. */

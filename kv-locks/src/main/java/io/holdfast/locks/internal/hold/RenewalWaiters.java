@@ -2,7 +2,6 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
-import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,14 +10,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** The pending {@code ensureHeldFor} calls of one hold. Confined to the session's mailbox. */
 final class RenewalWaiters {
-  private final Session session;
   private final HeldLock held;
   private final SessionLease lease;
   private final HoldSpan span;
   private final List<Runnable> waiting = new ArrayList<>();
 
-  RenewalWaiters(Session session, HeldLock held, SessionLease lease, HoldSpan span) {
-    this.session = session;
+  RenewalWaiters(HeldLock held, SessionLease lease, HoldSpan span) {
     this.held = held;
     this.lease = lease;
     this.span = span;
@@ -30,11 +27,11 @@ final class RenewalWaiters {
    */
   void ensure(Duration least, CompletableFuture<Void> ensured) {
     if (held.isOver()) {
-      session.runOutside(() -> ensured.completeExceptionally(held.notHeld()));
+      ensured.completeExceptionally(held.notHeld());
     } else if (span.atMost(least).compareTo(least) < 0) {
-      session.runOutside(() -> ensured.completeExceptionally(tooShort(least)));
+      ensured.completeExceptionally(tooShort(least));
     } else if (lease.term().remaining().compareTo(least) >= 0) {
-      session.runOutside(() -> ensured.complete(null));
+      ensured.complete(null);
     } else {
       waiting.add(() -> ensure(least, ensured));
       lease.renewNow();

@@ -174,19 +174,18 @@ final class GrantedLease implements Lease, LeaseListener {
     if (term.ended() != null) {
       return CompletableFuture.failedFuture(gone());
     }
-    var result = session.futures.track(new CompletableFuture<Long>());
-    session.post(
-        () ->
+    return session.call(
+        "attach key '" + key + "'",
+        result ->
             session.request(
                 bucket -> bucket.putAsync(key, value, WriteOptions.DEFAULT.ownedBy(ref)),
-                revision -> session.runOutside(() -> result.complete(revision)),
+                result::complete,
                 error -> {
                   if (error instanceof LeaseGoneException) {
                     lease.verify();
                   }
-                  client.fail(result, error);
+                  result.completeExceptionally(error);
                 }));
-    return session.context.around(result);
   }
 
   private LeaseGoneException gone() {

@@ -1,8 +1,10 @@
 package io.holdfast.locks.internal.lease;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.ReopeningWatch;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -10,7 +12,6 @@ import io.holdfast.locks.Group;
 import io.holdfast.locks.Group.Member;
 import io.holdfast.locks.Observation;
 import io.holdfast.locks.internal.protocol.GroupKeys;
-import io.holdfast.locks.internal.session.LockWatch;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Reports the changes of a group to an observer, and reopens the watch when it fails. All state but
  * {@code closed} and {@code batch} is confined to the session's mailbox.
  */
-final class GroupWatch implements Observation, LeaseClient.Activity {
+final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWatch.Listener {
   private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
   private static final int POLLS_PER_TTL = 5;
 
@@ -67,11 +68,10 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   /** Whether the store has shown, since the last gap, that it still has its data. */
   private boolean intact;
 
-  private @Nullable LockWatch watch;
-  private Backoff backoff;
+  private final ReopeningWatch watch;
+  private final Retry polls;
   private int starts;
   private boolean delivering;
-  private boolean failing;
   private boolean synced;
   private volatile boolean closed;
 
@@ -82,7 +82,9 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     this.observer = observer;
     this.calls = new ListenerCall("group '" + keys.name() + "'", session.clock);
     this.callbacks = new Mailbox(session.scheduler, session::failed);
-    this.backoff = session.backoff();
+    String problem = "Cannot observe group '" + keys.name() + "'";
+    this.watch = session.watch(problem, WatchOptions.matching(keys.filter()), this);
+    this.polls = session.retry(problem);
   }
 
   Observation open() {
@@ -103,11 +105,14 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     if (session.isPlain()) {
       poll();
     } else {
-      initial = new LinkedHashMap<>();
-      intact = false;
-      var options = WatchOptions.matching(keys.filter());
-      watch = LockWatch.open(session, options, this::onEntry, this::onSynced, this::onGap);
+      watch.start();
     }
+  }
+
+  @Override
+  public void onStart(Bucket bucket) {
+    initial = new LinkedHashMap<>();
+    intact = false;
   }
 
   /** A watch on plain NATS would deliver every renewal, and no expiry before version 2.11. */
@@ -118,13 +123,19 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
           var listed = new LinkedHashMap<String, Member>();
           keys.members(found.items()).forEach(member -> listed.put(member.id(), member));
           // On plain NATS, keys expire during an outage too.
-          replaceWith(listed, failing);
+          replaceWith(listed, polls.isFailing());
+          polls.succeeded();
           startAfter(session.options.leaseTtl().dividedBy(POLLS_PER_TTL));
         },
-        this::retry);
+        error -> {
+          if (!closed) {
+            startAfter(polls.failed(error));
+          }
+        });
   }
 
-  private void onEntry(Entry entry) {
+  @Override
+  public void onEntry(Entry entry) {
     Member member = keys.member(entry);
     intact |= entry.token().incarnation() == incarnation;
     if (initial == null) {
@@ -138,10 +149,12 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     }
   }
 
-  private void onSynced() {
+  @Override
+  public void onSynced(long revision) {
     if (session.isPlain()) {
       // The store was still connecting when the watch was opened.
-      onGap();
+      watch.stop();
+      startAfter(Duration.ZERO);
     } else if (initial != null) {
       var listed = new LinkedHashMap<String, Member>();
       for (Entry entry : initial.values()) {
@@ -152,20 +165,6 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
       replaceWith(listed, !intact);
       initial = null;
     }
-  }
-
-  private void onGap() {
-    Throwable failure = watch == null ? null : watch.failure();
-    closeWatch();
-    retry(failure);
-  }
-
-  private void retry(@Nullable Throwable failure) {
-    if (failure != null && !failing && !closed) {
-      failing = true;
-      log.warn("Cannot observe group '{}', retrying: {}", keys.name(), failure.getMessage());
-    }
-    startAfter(backoff.next());
   }
 
   /** Schedules the next start in place of any earlier one. */
@@ -182,7 +181,6 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
 
   @Override
   public void restart() {
-    closeWatch();
     startAfter(Duration.ZERO);
     if (!missing.isEmpty()) {
       awaitMissing();
@@ -196,8 +194,6 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
    * @param lossy whether the store may have lost members that are still running
    */
   private void replaceWith(Map<String, Member> current, boolean lossy) {
-    failing = false;
-    backoff = session.backoff();
     var absent = members.keySet().stream().filter(id -> !current.containsKey(id)).toList();
     if (lossy && !absent.isEmpty()) {
       missing.addAll(absent);
@@ -276,18 +272,11 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     }
   }
 
-  private void closeWatch() {
-    if (watch != null) {
-      watch.close();
-      watch = null;
-    }
-  }
-
   @Override
   public void stop() {
     closed = true;
     missingTimer.cancel();
-    closeWatch();
+    watch.stop();
   }
 
   @Override

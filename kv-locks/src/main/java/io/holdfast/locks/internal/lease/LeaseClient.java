@@ -160,7 +160,7 @@ public final class LeaseClient implements Leases {
   @Override
   public CompletableFuture<Void> closeAsync() {
     session.post(this::end);
-    return closed.copy();
+    return session.context.around(closed.copy());
   }
 
   private void end() {

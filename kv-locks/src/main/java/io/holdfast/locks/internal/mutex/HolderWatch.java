@@ -1,40 +1,34 @@
 package io.holdfast.locks.internal.mutex;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.Observation;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
-import io.holdfast.locks.internal.session.LockWatch;
 import io.holdfast.locks.internal.session.Session;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports a lock's holder to an observer, and reopens the watch when it fails. The observer runs in
  * its own mailbox; all state but {@code closed} is confined to the session's mailbox.
  */
-public final class HolderWatch implements Observation {
-  private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
+public final class HolderWatch implements Observation, ReopeningWatch.Listener {
 
   private final Consumer<HolderWatch> onClose;
   private final Session session;
-  private final LockKeys keys;
   private final HolderObserver observer;
   private final ListenerCall calls;
   private final Mailbox callbacks;
-  private Backoff backoff;
-  private @Nullable LockWatch watch;
+  private final ReopeningWatch watch;
   private @Nullable Entry last;
   private boolean seen;
   private boolean reportedFree;
-  private boolean failing;
 
   /** Whether the next entry may be older than the last, as after restoring an old copy. */
   private boolean mayGoBack;
@@ -45,33 +39,33 @@ public final class HolderWatch implements Observation {
       Session session, LockKeys keys, HolderObserver observer, Consumer<HolderWatch> onClose) {
     this.session = session;
     this.onClose = onClose;
-    this.keys = keys;
     this.observer = observer;
     this.calls = new ListenerCall("lock '" + keys.name() + "'", session.scheduler.clock());
     this.callbacks = new Mailbox(session.scheduler);
-    this.backoff = session.backoff();
+    this.watch =
+        session.watch("Cannot observe '" + keys.name() + "'", WatchOptions.key(keys.lock()), this);
   }
 
-  /** Reports the current holder again, because an error may have swallowed a change. */
-  public void restart() {
+  /** Has the current holder reported again, because an error may have swallowed a change. */
+  public void forgetReported() {
     last = null;
     reportedFree = false;
-    open();
   }
 
   public void open() {
     if (!closed) {
-      endWatch();
-      seen = false;
-      watch =
-          LockWatch.open(
-              session, WatchOptions.key(keys.lock()), this::entry, this::synced, this::again);
+      watch.start();
     }
   }
 
-  private void entry(Entry entry) {
+  @Override
+  public void onStart(Bucket bucket) {
+    seen = false;
+  }
+
+  @Override
+  public void onEntry(Entry entry) {
     seen = true;
-    backoff = session.backoff();
     // A reopened watch repeats the current entry.
     int order = last == null ? 1 : entry.token().compareTo(last.token());
     boolean known = order == 0 || (order < 0 && !mayGoBack);
@@ -97,8 +91,8 @@ public final class HolderWatch implements Observation {
         && before.value().equals(now.value());
   }
 
-  private void synced() {
-    failing = false;
+  @Override
+  public void onSynced(long revision) {
     if (!seen) {
       free();
     }
@@ -111,15 +105,9 @@ public final class HolderWatch implements Observation {
     }
   }
 
-  private void again() {
-    mayGoBack |= watch != null && watch.historyLost();
-    Throwable failure = watch == null ? null : watch.failure();
-    if (failure != null && !failing) {
-      failing = true;
-      log.warn("Cannot observe '{}', retrying: {}", keys.name(), failure.getMessage());
-    }
-    endWatch();
-    session.after(backoff.next(), this::open);
+  @Override
+  public void onGap(boolean historyLost) {
+    mayGoBack |= historyLost;
   }
 
   private void notifyListener(Runnable call) {
@@ -131,20 +119,13 @@ public final class HolderWatch implements Observation {
         });
   }
 
-  private void endWatch() {
-    if (watch != null) {
-      watch.close();
-      watch = null;
-    }
-  }
-
   @Override
   public void close() {
     closed = true;
     session.post(
         () -> {
           onClose.accept(this);
-          endWatch();
+          watch.stop();
         });
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
+import io.holdfast.locks.internal.hold.Admission;
 import io.holdfast.locks.internal.hold.AttemptListener;
 import io.holdfast.locks.internal.hold.Granted;
 import io.holdfast.locks.internal.hold.HeldLock;
@@ -34,6 +35,9 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   /** Attempts whose outcome is not known yet. */
   private final List<MutexAttempt> pending = new ArrayList<>();
 
+  /** The wait for the next mutex, among the client's other callers of that mutex. */
+  private Admission.Place next = () -> {};
+
   MultiAttempt(
       HoldRegistry registry, SessionLease lease, MultiRequest request, AttemptListener listener) {
     this.registry = registry;
@@ -46,16 +50,15 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
 
   @Override
   public void start() {
-    request.locks().forEach(this::newAttempt);
+    for (LockKeys keys : request.locks()) {
+      pending.add(new MutexAttempt(registry.session(), lease, requestFor(keys), this));
+    }
     takeAllAtOnce();
   }
 
-  private MutexAttempt newAttempt(LockKeys keys) {
-    var one =
-        new MutexRequest(keys, Bytes.EMPTY, request.queueing(), HoldTimes.ANY, request.requester());
-    var attempt = new MutexAttempt(registry.session(), lease, one, this);
-    pending.add(attempt);
-    return attempt;
+  private MutexRequest requestFor(LockKeys keys) {
+    return new MutexRequest(
+        keys, Bytes.EMPTY, request.queueing(), HoldTimes.ANY, request.requester());
   }
 
   private void takeAllAtOnce() {
@@ -89,6 +92,8 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   private void notTaken() {
     pending.clear();
     if (request.queueing()) {
+      // Leaves the acquire window, in which each mutex needs a place of its own.
+      listener.queued();
       takeNext();
     } else {
       request.locks().forEach(registry.session().foreign::suspect);
@@ -97,7 +102,7 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   }
 
   private void takeNext() {
-    newAttempt(request.next()).start();
+    next = registry.admission().enter(requestFor(request.next()), this);
   }
 
   @Override
@@ -109,7 +114,7 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
       listener.granted(attempt, token, revision);
       return;
     }
-    request.taken().add(HeldLock.begin(registry, attempt, HoldTimes.ANY, token, revision));
+    request.taken().add(HeldLock.begin(registry, attempt, request, token, revision));
     if (isLast) {
       // An earlier lock was lost while waiting for the rest.
       restart();
@@ -126,6 +131,7 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   @Override
   public void cancel(Runnable sealed) {
     requests.end();
+    next.leave();
     var unsealed = new ArrayList<>(pending);
     if (pending.isEmpty()) {
       sealed.run();
@@ -175,12 +181,12 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   }
 
   @Override
-  public void missed() {
-    listener.missed();
+  public boolean hasLeft() {
+    return listener.hasLeft();
   }
 
   @Override
-  public void withdraw() {
-    List.copyOf(pending).forEach(MutexAttempt::withdraw);
+  public long timeoutNanos() {
+    return listener.timeoutNanos();
   }
 }

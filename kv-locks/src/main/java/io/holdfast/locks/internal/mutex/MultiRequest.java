@@ -69,7 +69,8 @@ final class MultiRequest implements Acquisition.Request {
     return queueing;
   }
 
-  RequesterId requester() {
+  @Override
+  public RequesterId requester() {
     return requester;
   }
 
@@ -100,16 +101,6 @@ final class MultiRequest implements Acquisition.Request {
   @Override
   public String blockedReason() {
     return "'" + waitedFor.name() + "' is held by another owner or has earlier waiters";
-  }
-
-  @Override
-  public String queue() {
-    return waitedFor.queue();
-  }
-
-  @Override
-  public List<String> queues() {
-    return locks.stream().map(LockKeys::queue).toList();
   }
 
   @Override

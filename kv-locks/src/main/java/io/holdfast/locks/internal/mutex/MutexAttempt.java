@@ -196,7 +196,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   @Override
   public void refresh() {
     requests.cancelRetry();
-    if (requests.over() || isWithdrawing()) {
+    if (requests.over()) {
       return;
     }
     long assumed = ticketRevision;
@@ -208,7 +208,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   }
 
   private void decide(QueueSnapshot line, long assumedRevision) {
-    if (requests.over() || isWithdrawing()) {
+    if (requests.over()) {
       return;
     }
 

@@ -9,6 +9,7 @@ import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.Session;
+import java.util.List;
 
 /**
  * A request for a mutex.
@@ -26,8 +27,13 @@ record MutexRequest(
   }
 
   @Override
-  public String queue() {
-    return keys.queue();
+  public Object kind() {
+    return List.of(keys.lock(), value);
+  }
+
+  @Override
+  public Acquisition.Request anonymous() {
+    return new MutexRequest(keys, value, queueing, times, RequesterId.UNKNOWN);
   }
 
   @Override

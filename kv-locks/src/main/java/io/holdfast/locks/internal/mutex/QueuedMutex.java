@@ -118,8 +118,8 @@ public final class QueuedMutex implements Mutex {
     }
   }
 
-  private CompletableFuture<Optional<MutexHandle>> beginForView(Duration timeout) {
-    var wait = acquirer.beginTry(blocking(timeout), timeout);
+  private CompletableFuture<Optional<MutexHandle>> beginForView(Duration timeout, Duration limit) {
+    var wait = acquirer.beginTry(blocking(timeout), limit);
     Hold part = registry.threadHolds().multiLockPart(name());
     if (part != null) {
       SelfWaitWarning.watch(registry.session(), part, wait);

@@ -5,9 +5,7 @@ import io.holdfast.locks.Locks;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /**
  * The unfinished calls of one client. They are counted on the calling thread, which bounds the
@@ -47,31 +45,6 @@ public final class CallRegistry {
             + Locks.MAX_PENDING_CALLS
             + " waiting calls; retry later or limit concurrency",
         Locks.MAX_PENDING_CALLS);
-  }
-
-  /**
-   * Starts a call that is not a {@link PendingCall}, unless the client has too many. Thread-safe.
-   *
-   * @param start returns a future that only the end of the call's work completes
-   */
-  public <T> CompletableFuture<T> limit(String operation, Supplier<CompletableFuture<T>> start) {
-    if (!tryReserve()) {
-      return CompletableFuture.failedFuture(refusal(operation));
-    }
-    var result = new CompletableFuture<T>();
-    var unused =
-        start
-            .get()
-            .whenComplete(
-                (value, error) -> {
-                  unreserve();
-                  if (error == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
-    return result;
   }
 
   /** Returns false if the client no longer accepts calls. */

@@ -22,6 +22,11 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
   /** Propagates nothing. */
   public static final CallerContext NONE = new CallerContext(task -> task);
 
+  /** Returns the context that a client with these options propagates. */
+  public static CallerContext of(LocksOptions options) {
+    return new CallerContext(options.contextWrapper());
+  }
+
   /** Wraps a consumer, which must not be called concurrently. */
   public <T> Consumer<T> around(Consumer<T> receiver) {
     if (equals(NONE)) {
@@ -72,7 +77,14 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
       return future;
     }
     var result = new CompletableFuture<T>();
-    Consumer<Runnable> running = around(Runnable::run);
+    Consumer<Runnable> running;
+    try {
+      running = around(Runnable::run);
+    } catch (RuntimeException e) {
+      // The operation has started, and may be a close on a thread that has no context.
+      log.debug("The context wrapper failed; completing without the caller's context", e);
+      return future;
+    }
     var unused =
         future.whenComplete(
             (value, error) ->

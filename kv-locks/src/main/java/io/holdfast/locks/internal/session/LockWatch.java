@@ -18,8 +18,6 @@ public final class LockWatch implements WatchListener {
   private final Runnable onGap;
   private @Nullable Watch watch;
   private boolean closed;
-  private boolean historyLost;
-  private @Nullable Throwable failure;
 
   private LockWatch(Session session, Consumer<Entry> onEntry, Runnable onSynced, Runnable onGap) {
     this.session = session;
@@ -44,7 +42,7 @@ public final class LockWatch implements WatchListener {
     session.request(
         bucket -> CompletableFuture.completedStage(bucket.watch(options, opened)),
         opened::started,
-        opened::failed);
+        error -> opened.gap());
     return opened;
   }
 
@@ -60,24 +58,6 @@ public final class LockWatch implements WatchListener {
     if (closed) {
       running.close();
     }
-  }
-
-  /**
-   * Returns whether the store lost history, in which case later entries may be older than those
-   * already seen.
-   */
-  public boolean historyLost() {
-    return historyLost;
-  }
-
-  /** Returns why the watch ended or could not start, or null. */
-  public @Nullable Throwable failure() {
-    return failure;
-  }
-
-  private void failed(Throwable error) {
-    failure = error;
-    gap();
   }
 
   private void gap() {
@@ -113,17 +93,13 @@ public final class LockWatch implements WatchListener {
 
   @Override
   public void onResync(CompactedException why) {
-    session.run(
-        () -> {
-          historyLost = true;
-          gap();
-        });
+    session.run(this::gap);
   }
 
   @Override
   public void onClosed(HoldfastException why) {
     try {
-      session.run(() -> failed(why));
+      session.run(this::gap);
     } catch (Error e) {
       session.failed(e);
     }

@@ -4,12 +4,13 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.Waiting;
+import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.ReopeningWatch;
+import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
@@ -37,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -80,9 +80,8 @@ public final class Session implements Supervisor.Client {
 
   private final Supervisor supervisor;
   private final Mailbox mailbox;
-  private final OpenRequests requests;
+  private final SessionRequests requests;
   private volatile Consumer<LossReason> onRecovery = reason -> {};
-  private @Nullable CompletionStage<Bucket> bucket;
   private @Nullable SessionLease lease;
 
   /** Leases that have not been deleted from the store yet. */
@@ -92,8 +91,6 @@ public final class Session implements Supervisor.Client {
   private final Set<Scheduler.Cancellation> untilClosed = new HashSet<>();
 
   private boolean closed;
-
-  private final StoreReachability reachability;
 
   public Session(KeyValueStore store, LocksOptions options) {
     this.store = store;
@@ -109,14 +106,15 @@ public final class Session implements Supervisor.Client {
         options.meters().isEmpty()
             ? LockListener.NONE
             : new FailSafeListener(new LockMeters(options.meters().get()));
-    this.context = new CallerContext(options.contextWrapper());
+    this.context = CallerContext.of(options);
     this.margin = margin(options.leaseTtl());
     this.mailbox = supervisor.mailbox();
     this.renewals = new RenewalWindow(clock);
     this.lateWarning = new LateRenewalWarning(clock);
-    this.requests = new OpenRequests(clock);
+    this.requests =
+        new SessionRequests(
+            supervisor, () -> LockBucket.open(store, options).thenApply(Bucket::direct));
     this.reports = new LeaseStatusReporter(scheduler);
-    this.reachability = new StoreReachability(clock);
   }
 
   /**
@@ -138,10 +136,9 @@ public final class Session implements Supervisor.Client {
   public void recover(Error cause) {
     var reason = new LossReason.Forced("its own client after " + cause);
     var ending = List.copyOf(leases);
-    var unanswered = requests.all();
+    Runnable abandonRequests = requests.reset();
     ending.forEach(each -> each.distrust(reason));
     lease = null;
-    bucket = null;
     latchWaiters = new LocalQueues();
     windows = new RequestWindows(options, this::failed);
     removals = new TicketRemovals(this);
@@ -150,18 +147,14 @@ public final class Session implements Supervisor.Client {
         new IndeterminateException("the client was restarted after " + cause + "; try again");
     ending.forEach(each -> each.abort(error));
     List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
-    unanswered.forEach(OpenRequests.Request::abandon);
+    abandonRequests.run();
     futures.failAll(error, this::runOutside);
   }
 
   @Override
   public void check() {
     leases.forEach(SessionLease::check);
-    var overdue = requests.overdue();
-    if (!overdue.isEmpty()) {
-      bucket = null;
-      post(() -> overdue.forEach(OpenRequests.Request::abandon));
-    }
+    requests.check();
   }
 
   /**
@@ -359,7 +352,7 @@ public final class Session implements Supervisor.Client {
       Function<Bucket, CompletionStage<T>> request,
       Consumer<T> onValue,
       Consumer<Throwable> onError) {
-    send(this::run, request, onValue, onError);
+    requests.send(this::run, request, onValue, onError);
   }
 
   /** Sends a request and handles the reply in the mailbox, ahead of any backlog. */
@@ -367,45 +360,7 @@ public final class Session implements Supervisor.Client {
       Function<Bucket, CompletionStage<T>> request,
       Consumer<T> onValue,
       Consumer<Throwable> onError) {
-    send(this::runUrgent, request, onValue, onError);
-  }
-
-  private <T> void send(
-      Executor lane,
-      Function<Bucket, CompletionStage<T>> request,
-      Consumer<T> onValue,
-      Consumer<Throwable> onError) {
-    reachability.onRequest();
-    var sent = requests.add(error -> onError.accept(recordFailure(error)));
-    CompletionStage<T> answer;
-    try {
-      var open = openBucket().toCompletableFuture();
-      answer =
-          open.isDone() && !open.isCompletedExceptionally()
-              ? request.apply(open.join())
-              : open.thenCompose(request);
-    } catch (RuntimeException refused) {
-      answer = CompletableFuture.failedStage(refused);
-    }
-    var unused =
-        answer.whenComplete(
-            (value, error) -> {
-              try {
-                lane.execute(() -> replied(sent, value, error, onValue));
-              } catch (Error e) {
-                failed(e);
-              }
-            });
-  }
-
-  private <T> void replied(
-      OpenRequests.Request sent, T value, @Nullable Throwable error, Consumer<T> onValue) {
-    if (error != null) {
-      sent.fail(error);
-    } else if (sent.end()) {
-      reachability.onReply();
-      onValue.accept(value);
-    }
+    requests.send(this::runUrgent, request, onValue, onError);
   }
 
   /** Sends a request, and releases {@code permit} when it has ended. */
@@ -426,22 +381,64 @@ public final class Session implements Supervisor.Client {
         });
   }
 
-  /** Sends one request from any thread and returns its reply, converted by {@code view}. */
-  public <A, T> CompletableFuture<T> requestAsync(
-      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
-    return context.around(calls.limit("send a request", () -> send(request, view)));
+  /**
+   * Starts a call from any thread. The call counts against the client's limit, fails if the client
+   * closes first, and completes outside the mailbox, in the caller's context.
+   *
+   * @param operation what the call does, such as "resize semaphore 'a'"
+   * @param work runs in the mailbox, and completes the future that it receives
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      String operation, Consumer<CompletableFuture<T>> work) {
+    return call(operation, futures.<T>create(), work);
   }
 
-  private <A, T> CompletableFuture<T> send(
-      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
+  private <T extends @Nullable Object> CompletableFuture<T> call(
+      String operation, CompletableFuture<T> done, Consumer<CompletableFuture<T>> work) {
+    if (done.isDone()) {
+      // The client is closed.
+      return done;
+    }
+    if (!calls.tryReserve()) {
+      done.completeExceptionally(CallRegistry.refusal(operation));
+      return done;
+    }
+    // The caller has a future of its own, so that only the end of the work ends the reservation.
     var result = futures.track(new CompletableFuture<T>());
-    post(
-        () ->
+    var unused =
+        done.whenComplete(
+            (value, error) -> {
+              calls.unreserve();
+              runOutside(
+                  error == null
+                      ? () -> result.complete(value)
+                      : () -> result.completeExceptionally(error));
+            });
+    post(() -> work.accept(done));
+    return context.around(result);
+  }
+
+  /** Starts a {@link #call} that runs an {@link Update}. */
+  public <S, T extends @Nullable Object> CompletableFuture<T> update(
+      String operation, Function<Bucket, CompletionStage<S>> read, Update.Decision<S, T> decision) {
+    return call(operation, done -> new Update<>(this, operation, read, decision, done).start());
+  }
+
+  /**
+   * Starts a {@link #call} that sends one request, and converts its reply with {@code view}. It
+   * needs no timer, so it is answered even after the client has closed.
+   */
+  public <A, T> CompletableFuture<T> requestAsync(
+      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
+    return call(
+        "send a request",
+        futures.track(new CompletableFuture<T>()),
+        done ->
             request(
                 request,
-                reply -> runOutside(() -> complete(result, () -> view.apply(reply))),
-                error -> runOutside(() -> result.completeExceptionally(error))));
-    return result;
+                // A large listing takes long to decode.
+                reply -> runOutside(() -> complete(done, () -> view.apply(reply))),
+                done::completeExceptionally));
   }
 
   private static <T> void complete(CompletableFuture<T> result, Supplier<T> value) {
@@ -452,26 +449,33 @@ public final class Session implements Supervisor.Client {
     }
   }
 
-  private Throwable recordFailure(Throwable error) {
-    Throwable cause = Waiting.causeOf(error);
-    if (cause instanceof VirtualMachineError fatal) {
-      // A stage on the way has failed, so the request may have been applied.
-      cause = new IndeterminateException("a request was interrupted by " + fatal, fatal);
-    }
-    if (isRetryable(cause) || cause instanceof StoreClosedException) {
-      reachability.onFailure(cause);
+  /**
+   * Creates a watch that lasts until it is stopped.
+   *
+   * @param problem starts the warning about a failure
+   */
+  public ReopeningWatch watch(String problem, WatchOptions keys, ReopeningWatch.Listener listener) {
+    return new ReopeningWatch(supervisor, this::bucket, keys, retry(problem), listener);
+  }
+
+  public Retry retry(String problem) {
+    return new Retry(problem, clock, this::backoff);
+  }
+
+  private CompletionStage<Bucket> bucket() {
+    var opened = new CompletableFuture<Bucket>();
+    Bucket known = requests.openBucket();
+    if (known == null) {
+      request(CompletableFuture::completedStage, opened::complete, opened::completeExceptionally);
     } else {
-      reachability.onReply();
+      opened.complete(known);
     }
-    if (cause instanceof NotFoundException || bucketFailed()) {
-      bucket = null;
-    }
-    return cause;
+    return opened;
   }
 
   /** Returns {@code lastError}, or an error if the store has stopped responding, or null. */
   public @Nullable Throwable storeError(@Nullable Throwable lastError) {
-    return lastError == null ? reachability.overdueError() : lastError;
+    return lastError == null ? requests.reachability.overdueError() : lastError;
   }
 
   /**
@@ -491,20 +495,9 @@ public final class Session implements Supervisor.Client {
   public Optional<Throwable> reachability() {
     Error failure = supervisor.failure();
     return failure == null
-        ? reachability.reason()
+        ? requests.reachability.reason()
         : Optional.of(
             new UnavailableException("the client is restarting after " + failure, failure));
-  }
-
-  private boolean bucketFailed() {
-    return bucket != null && bucket.toCompletableFuture().isCompletedExceptionally();
-  }
-
-  private CompletionStage<Bucket> openBucket() {
-    if (bucket == null) {
-      bucket = LockBucket.open(store, options).thenApply(Bucket::direct);
-    }
-    return bucket;
   }
 
   /** Returns whether a retry may succeed or reveal the outcome. */

@@ -40,6 +40,15 @@ import org.slf4j.event.Level;
 public final class SessionLease {
   private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
 
+  private enum Phase {
+    CREATING,
+    LIVE,
+    /** An error in this client has ended the term, and the holders have yet to be notified. */
+    DISTRUSTED,
+    /** The lease has ended, or is no longer wanted. {@link LeaseEnd} removes it. */
+    OVER
+  }
+
   private final Session session;
   private final LeasedKey record;
   private final boolean plainAtFirst;
@@ -48,28 +57,18 @@ public final class SessionLease {
   private final Backoff createBackoff;
   private final Set<LeaseListener> listeners = new LinkedHashSet<>();
   private final List<Pending> waiting = new ArrayList<>();
-  private final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+  private final LeaseEnd end;
 
   private final LocalQueues queues = new LocalQueues();
   private @Nullable LeaseRef ref;
   private @Nullable LeaseTerm term;
   private @Nullable LeaseRenewal renewal;
   private volatile boolean atRisk;
-  private boolean over;
+  private Phase phase = Phase.CREATING;
   private boolean bucketReopened;
-  private boolean abandoned;
-  private boolean keptAfterLoss;
-
-  /** Whether the lease was ended because of an error in this client. */
-  private boolean distrusted;
-
-  private @Nullable Throwable deleteFailure;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;
-
-  /** The timer of a delayed deletion, or null. */
-  private Scheduler.@Nullable Cancellation leaving;
 
   SessionLease(Session session, LeasedKey record) {
     this.session = session;
@@ -78,6 +77,8 @@ public final class SessionLease {
     this.margin = session.margin(record.ttl());
     this.created = Timestamp.now(session.clock);
     this.createBackoff = session.backoff(record.ttl());
+    this.end =
+        new LeaseEnd(session, record, bucket -> record.end(bucket, ref(), renewal().revision()));
   }
 
   private record Pending(Runnable ready, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {}
@@ -99,6 +100,10 @@ public final class SessionLease {
       throw new IllegalStateException("lease '" + record.key() + "' is not ready");
     }
     return part;
+  }
+
+  private boolean isOver() {
+    return phase == Phase.OVER;
   }
 
   private Duration ttl() {
@@ -165,7 +170,7 @@ public final class SessionLease {
 
   public void add(LeaseListener listener) {
     LossReason ended = term().ended();
-    if (over && ended != null) {
+    if (isOver() && ended != null) {
       listener.lost(ended);
     } else {
       listeners.add(listener);
@@ -193,13 +198,13 @@ public final class SessionLease {
       // A background connection has reached plain NATS. Each waiter must choose its protocol again.
       fail(new UnavailableException("the store has only just connected: try again", error));
     } else if (error instanceof AlreadyExistsException
-        || (over && error instanceof IndeterminateException)) {
+        || (isOver() && error instanceof IndeterminateException)) {
       session.requestUrgent(
           bucket -> bucket.getAsync(record.key()), this::createdEarlier, this::createFailed);
-    } else if (!over && Session.isRetryable(error) && age < createTimeoutNanos()) {
+    } else if (!isOver() && Session.isRetryable(error) && age < createTimeoutNanos()) {
       waiting.forEach(each -> each.onRetry.accept(error));
       session.afterUrgent(createBackoff.next(), this::create);
-    } else if (!over && error instanceof NotFoundException && !bucketReopened) {
+    } else if (!isOver() && error instanceof NotFoundException && !bucketReopened) {
       // The session has dropped its handle of the missing bucket, so this request recreates it.
       bucketReopened = true;
       create();
@@ -239,11 +244,12 @@ public final class SessionLease {
     renewal = new LeaseRenewal(session, record, begun, created, revision, this::confirmed);
     ref = instance;
     term = begun;
-    if (over) {
+    if (isOver()) {
       begun.end(new LossReason.Closed());
-      deleteFromStore(session.backoff(), 1, false);
+      end.now();
       return;
     }
+    phase = Phase.LIVE;
     renewal.begin();
     watchDeadline();
     session.ready(this);
@@ -253,9 +259,9 @@ public final class SessionLease {
   }
 
   private void fail(Throwable error) {
-    over = true;
+    phase = Phase.OVER;
     session.forget(this);
-    gone.complete(false);
+    end.gone.complete(false);
     var failed = List.copyOf(waiting);
     waiting.clear();
     failed.forEach(each -> each.failed.accept(error));
@@ -323,7 +329,7 @@ public final class SessionLease {
 
   /** Does what a timer should have done, if an error has swallowed it. */
   void check() {
-    if (term == null || over) {
+    if (term == null || isOver()) {
       return;
     }
     if (term.ended() != null) {
@@ -340,8 +346,8 @@ public final class SessionLease {
 
   /** Ends the term after an error in this client. {@link #abort} must follow. */
   void distrust(LossReason reason) {
-    distrusted = true;
     if (term != null) {
+      phase = isOver() ? phase : Phase.DISTRUSTED;
       term.end(reason);
     }
   }
@@ -351,21 +357,20 @@ public final class SessionLease {
     if (term == null) {
       fail(error);
     } else {
-      boolean first = !over;
-      over = true;
-      cleanUp(first);
-    }
-  }
-
-  private void ended() {
-    if (!over) {
-      over = true;
       cleanUp(true);
     }
   }
 
+  private void ended() {
+    if (!isOver()) {
+      cleanUp(phase == Phase.DISTRUSTED);
+    }
+  }
+
   /** Notifies the holders and then deletes the lease. It is repeated after an error. */
-  private void cleanUp(boolean first) {
+  private void cleanUp(boolean afterError) {
+    boolean first = !isOver();
+    phase = Phase.OVER;
     var reason = term().ended();
     if (reason == null) {
       throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
@@ -379,26 +384,15 @@ public final class SessionLease {
     if (evictionMonitor != null) {
       evictionMonitor.end();
     }
-    if (leaving != null) {
-      leaving.cancel();
-    }
-    boolean delayed =
-        reason instanceof LossReason.UnreachablePastDeadline
-            || (distrusted && !(reason instanceof LossReason.Closed));
-    // A listener may close the lease, which ends the delay.
-    leaving = delayed || abandoned ? () -> {} : null;
-    if (!delayed && abandoned) {
-      gone.complete(true);
-    } else if (!delayed) {
-      deleteFromStore(session.backoff(), 1, false);
+    if (reason instanceof LossReason.UnreachablePastDeadline
+        || (afterError && !(reason instanceof LossReason.Closed))) {
+      end.afterMargin();
+    } else {
+      end.now();
     }
     for (LeaseListener listener : List.copyOf(listeners)) {
       listener.lost(reason);
       listeners.remove(listener);
-    }
-    if (delayed && leaving != null && !keptAfterLoss) {
-      // Give holders as much time to stop as expiry in the store would.
-      leaving = session.afterUrgent(margin, this::leaveAfterLoss);
     }
     if (first) {
       session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
@@ -442,7 +436,7 @@ public final class SessionLease {
 
   /** Returns the future of {@link #close} without closing the lease. */
   CompletableFuture<Boolean> gone() {
-    return gone;
+    return end.gone;
   }
 
   /**
@@ -450,89 +444,39 @@ public final class SessionLease {
    * still alive.
    */
   public CompletableFuture<Boolean> close() {
-    keptAfterLoss = false;
+    if (!isAbandoned()) {
+      end.policy = LeaseEnd.Policy.DELETE;
+    }
     if (term != null) {
       term.end(new LossReason.Closed());
       // After a close no holder needs the safety margin, so delete a lost lease now.
-      leave();
-    } else if (!over) {
-      over = true;
+      end.delete();
+    } else if (!isOver()) {
+      phase = Phase.OVER;
       var failed = List.copyOf(waiting);
       waiting.clear();
       failed.forEach(
           each -> each.failed.accept(new UnavailableException("the lock client is closed")));
     }
-    return gone;
+    return end.gone;
   }
 
   /** Returns why the lease could not be deleted after it ended, or null. */
   public @Nullable Throwable deleteFailure() {
-    return deleteFailure;
+    return end.failure;
   }
 
   /** Makes the next {@link #close} stop the renewals and leave the lease to expire. */
   public void abandon() {
-    abandoned = true;
+    end.policy = LeaseEnd.Policy.EXPIRE;
   }
 
   /** Leaves the lease in the store after its local deadline, until {@link #close} or its expiry. */
   public void keepAfterLoss() {
-    keptAfterLoss = true;
+    end.policy = LeaseEnd.Policy.KEEP_AFTER_LOSS;
   }
 
   public boolean isAbandoned() {
-    return abandoned;
-  }
-
-  /**
-   * Deletes a lost lease, unless that would delay the renewals of others. The lease then expires
-   * within a TTL, during which {@link #close} still deletes it.
-   */
-  private void leaveAfterLoss() {
-    if (leaving != null && session.renewals.isFull()) {
-      leaving = session.afterUrgent(ttl(), this::leaveAfterExpiry);
-    } else {
-      leave();
-    }
-  }
-
-  private void leaveAfterExpiry() {
-    if (leaving != null && session.renewals.isFull()) {
-      leaving = null;
-      gone.complete(true);
-    } else {
-      leave();
-    }
-  }
-
-  /** Performs a delayed deletion immediately. */
-  private void leave() {
-    if (leaving != null) {
-      leaving.cancel();
-      leaving = null;
-      deleteFromStore(session.backoff(), 1, false);
-    }
-  }
-
-  /**
-   * Deletes the lease, with a bounded number of retries.
-   *
-   * @param uncertain whether an earlier request may have been applied
-   */
-  private void deleteFromStore(Backoff backoff, int tries, boolean uncertain) {
-    session.requestUrgent(
-        bucket -> record.end(bucket, ref(), renewal().revision()),
-        alive -> gone.complete(alive || uncertain),
-        error -> {
-          if (Session.isRetryable(error) && tries < 10) {
-            boolean sent = uncertain || error instanceof IndeterminateException;
-            session.afterUrgent(backoff.next(), () -> deleteFromStore(backoff, tries + 1, sent));
-          } else {
-            log.debug(
-                "Lease {} was not deleted; it will expire after its TTL", record.key(), error);
-            deleteFailure = error instanceof NotFoundException ? null : error;
-            gone.complete(deleteFailure != null);
-          }
-        });
+    return end.policy == LeaseEnd.Policy.EXPIRE;
   }
 }

@@ -4,20 +4,19 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Watches all mutex tickets of one lease, from the first ticket until the lease ends. A grant
  * therefore costs one event, regardless of the number of waiters and locks (guarantee G30).
  * Confined to the session's mailbox.
  */
-public final class TicketWatch {
+public final class TicketWatch implements ReopeningWatch.Listener {
   /** An attempt that has a ticket. */
   public interface Waiter {
     /** Called when the lock was granted at {@code revision}. */
@@ -30,25 +29,21 @@ public final class TicketWatch {
     void resync();
   }
 
-  private final Session session;
-  private final LeaseRef lease;
   private final Map<String, Waiter> waiters = new HashMap<>();
-  private Backoff backoff;
-  private @Nullable LockWatch watch;
+  private final ReopeningWatch watch;
   private boolean missed;
   private boolean closed;
 
   TicketWatch(Session session, LeaseRef lease) {
-    this.session = session;
-    this.lease = lease;
-    this.backoff = session.backoff();
+    var own = WatchOptions.matching(LockKeys.ticketsOf(lease)).from(WatchOptions.Start.UPDATES);
+    this.watch = session.watch("Cannot watch the tickets of " + lease.key(), own, this);
   }
 
   /** Registers a waiter. Must be called before its ticket is written. */
   public void add(String ticket, Waiter waiter) {
     waiters.put(ticket, waiter);
-    if (watch == null) {
-      open();
+    if (!closed) {
+      watch.start();
     }
   }
 
@@ -58,26 +53,19 @@ public final class TicketWatch {
 
   void close() {
     closed = true;
-    closeWatch();
+    watch.stop();
   }
 
-  private void open() {
-    if (!closed) {
-      // The watch sees this client's later writes, even those sent before it is confirmed.
-      var own = WatchOptions.matching(LockKeys.ticketsOf(lease)).from(WatchOptions.Start.UPDATES);
-      watch = LockWatch.open(session, own, this::event, this::opened, this::gap);
-    }
-  }
-
-  private void opened() {
-    backoff = session.backoff();
+  @Override
+  public void onSynced(long revision) {
     if (missed) {
       missed = false;
       List.copyOf(waiters.values()).forEach(Waiter::resync);
     }
   }
 
-  private void event(Entry entry) {
+  @Override
+  public void onEntry(Entry entry) {
     var waiter = waiters.get(entry.key());
     if (waiter == null || !entry.isMarker()) {
       return;
@@ -90,22 +78,8 @@ public final class TicketWatch {
     }
   }
 
-  private void gap() {
-    closeWatch();
+  @Override
+  public void onGap(boolean historyLost) {
     missed = true;
-    session.after(
-        backoff.next(),
-        () -> {
-          if (watch == null) {
-            open();
-          }
-        });
-  }
-
-  private void closeWatch() {
-    if (watch != null) {
-      watch.close();
-      watch = null;
-    }
   }
 }

@@ -23,6 +23,11 @@ interface AdmissionRule {
     return 1;
   }
 
+  /** Returns a key that is equal for the rules of one lock that admit in the same way. */
+  default Object kind() {
+    return this;
+  }
+
   /** Explains why a waiter is blocked, for error messages. */
   String blockedReason();
 

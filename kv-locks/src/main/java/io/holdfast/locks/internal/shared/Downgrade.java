@@ -35,21 +35,13 @@ final class Downgrade extends QueuedAttempt {
   }
 
   /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
-  record Request(SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times)
+  record Request(
+      SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times, RequesterId requester)
       implements Acquisition.Request {
-    /** Returns the requester of the write hold, which also owns the read hold. */
-    RequesterId requester() {
-      return RequesterId.of(writer.lock().substring(keys.writers().length()));
-    }
 
     @Override
     public String name() {
       return keys.name();
-    }
-
-    @Override
-    public String mode() {
-      return "downgrade";
     }
 
     @Override

@@ -72,8 +72,8 @@ class QueuedAccess implements Acquirable {
   }
 
   /** Starts {@link #tryAcquire(Duration)} for a caller that will block on the future. */
-  final CompletableFuture<Optional<Hold>> begin(Duration timeout) {
-    return acquirer.beginTry(blocking(timeout), timeout);
+  final CompletableFuture<Optional<Hold>> begin(Duration timeout, Duration limit) {
+    return acquirer.beginTry(blocking(timeout), limit);
   }
 
   /** Reads whether there is a holder. */

@@ -72,10 +72,10 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
             registry,
             name(),
             Source.READ_VIEW,
-            timeout ->
+            (timeout, limit) ->
                 writing.activeHold() instanceof HeldLock writer
-                    ? readUnder(writer, Acquirer.limit(timeout), Optional::of).startBlocking()
-                    : readLock.begin(timeout),
+                    ? readUnder(writer, limit, Optional::of).startBlocking()
+                    : readLock.begin(timeout, limit),
             readLock::isHeldAsync);
     return new View(reading, writing);
   }
@@ -83,7 +83,8 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
   /** Returns a call that gives the owner of a write hold a read hold, ahead of any waiters. */
   private <T> Acquisition<T> readUnder(
       HeldLock writer, Duration timeout, Function<Hold, T> result) {
-    var request = new Downgrade.Request(keys, writer.keys(), writer.owner(), times);
+    var request =
+        new Downgrade.Request(keys, writer.keys(), writer.owner(), times, writer.requester());
     return new Acquisition<>(registry, request, new Answer<>(writer, result), timeout);
   }
 

@@ -1,16 +1,20 @@
 package io.holdfast.locks.internal.shared;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.RangeResult;
+import io.holdfast.kv.Transaction;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Semaphore;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.Update;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A semaphore with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
@@ -19,14 +23,12 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   private final Session session;
   private final SharedKeys keys;
   private final int expectedPermits;
+  private final SemaphoreAdmission admission;
 
-  private QueuedSemaphore(HoldRegistry registry, SharedKeys keys, int expectedPermits) {
-    super(
-        registry,
-        keys,
-        keys.held(),
-        new SemaphoreAdmission(keys, expectedPermits, 1),
-        HoldTimes.ANY);
+  private QueuedSemaphore(
+      HoldRegistry registry, SharedKeys keys, int expectedPermits, SemaphoreAdmission admission) {
+    super(registry, keys, keys.held(), admission, HoldTimes.ANY);
+    this.admission = admission;
     this.registry = registry;
     this.session = registry.session();
     this.keys = keys;
@@ -36,7 +38,14 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   /** Creates a semaphore with the number of permits that the caller expects. */
   public static QueuedSemaphore of(HoldRegistry registry, SharedKeys keys, int expectedPermits) {
     check(keys, expectedPermits);
-    return new QueuedSemaphore(registry, keys, expectedPermits);
+    return new QueuedSemaphore(
+        registry, keys, expectedPermits, new SemaphoreAdmission(keys, expectedPermits, false));
+  }
+
+  @Override
+  public Semaphore allowingOtherSizes() {
+    return new QueuedSemaphore(
+        registry, keys, expectedPermits, new SemaphoreAdmission(keys, expectedPermits, true));
   }
 
   @Override
@@ -53,8 +62,8 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
     if (count == 1) {
       return this;
     }
-    var admission = new SemaphoreAdmission(keys, expectedPermits, count);
-    return new QueuedAccess(registry, keys, keys.held(), admission, HoldTimes.ANY);
+    return new QueuedAccess(
+        registry, keys, keys.held(), admission.withPermits(count), HoldTimes.ANY);
   }
 
   @Override
@@ -67,7 +76,10 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
 
   private int available(RangeResult size, RangeResult held) {
     int capacity =
-        size.first().map(entry -> SemaphoreSize.of(entry).permits()).orElse(expectedPermits);
+        size.first()
+            .filter(entry -> !entry.ttl().isFinite())
+            .map(entry -> SemaphoreSize.of(entry).permits())
+            .orElse(expectedPermits);
     return (int) Math.max(0, capacity - held.count());
   }
 
@@ -81,9 +93,15 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   @Override
   public CompletableFuture<Void> resizeAsync(int permits) {
     check(keys, permits);
-    var resized = new CompletableFuture<Void>();
-    session.post(
-        () -> new SemaphoreResize(session, keys, expectedPermits, permits, resized).begin());
-    return resized;
+    return session.update(
+        "resize " + keys,
+        bucket -> bucket.getAsync(keys.size()),
+        (found, uncertain) -> Update.Step.commit(resize(found, permits)));
+  }
+
+  private Transaction resize(Optional<Entry> size, int permits) {
+    return size.isPresent()
+        ? SemaphoreSize.of(size.get()).change(keys.size(), permits, expectedPermits)
+        : SemaphoreSize.create(keys.size(), permits, expectedPermits);
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,18 +19,45 @@ final class SemaphoreAdmission implements AdmissionRule {
   private final SharedKeys keys;
   private final int expectedPermits;
   private final int permits;
-  private @Nullable SemaphoreSize size;
 
-  /** Creates the rule for holds of {@code permits} permits each. */
-  SemaphoreAdmission(SharedKeys keys, int expectedPermits, int permits) {
-    this.permits = permits;
+  /** Whether callers may specify different numbers, each of which then limits only its caller. */
+  private final boolean independent;
+
+  /** Shared by the rules of one semaphore object, so that they all follow a resize. */
+  private final AtomicReference<@Nullable SemaphoreSize> lastSize;
+
+  /** Creates the rule for holds of one permit. */
+  SemaphoreAdmission(SharedKeys keys, int expectedPermits, boolean independent) {
+    this(keys, expectedPermits, independent, 1, new AtomicReference<>());
+  }
+
+  private SemaphoreAdmission(
+      SharedKeys keys,
+      int expectedPermits,
+      boolean independent,
+      int permits,
+      AtomicReference<@Nullable SemaphoreSize> lastSize) {
     this.keys = keys;
     this.expectedPermits = expectedPermits;
+    this.independent = independent;
+    this.permits = permits;
+    this.lastSize = lastSize;
+  }
+
+  /** Returns the rule for holds of {@code count} permits each. */
+  SemaphoreAdmission withPermits(int count) {
+    return new SemaphoreAdmission(keys, expectedPermits, independent, count, lastSize);
+  }
+
+  @Override
+  public Object kind() {
+    return List.of(expectedPermits, independent, permits);
   }
 
   @Override
   public boolean isKnown() {
-    return size != null && size.revision() > 0 && size.permits() >= permits;
+    SemaphoreSize size = lastSize.get();
+    return size != null && (independent || size.revision() > 0) && size.permits() >= permits;
   }
 
   @Override
@@ -70,6 +98,10 @@ final class SemaphoreAdmission implements AdmissionRule {
 
   @Override
   public Operation.Put label(Operation.Put put) {
+    if (independent) {
+      // Other callers would compare their numbers with the label.
+      return put;
+    }
     return new Operation.Put(
         put.key(),
         put.value(),
@@ -80,7 +112,7 @@ final class SemaphoreAdmission implements AdmissionRule {
   }
 
   private SemaphoreSize known() {
-    return Objects.requireNonNull(size, "the semaphore size has not been read");
+    return Objects.requireNonNull(lastSize.get(), "the semaphore size has not been read");
   }
 
   @Override
@@ -91,12 +123,32 @@ final class SemaphoreAdmission implements AdmissionRule {
     }
     var stored = SemaphoreSize.of(found);
     // A temporary entry is not the result of a resize, so there is no change to follow.
-    if ((size == null || found.ttl().isFinite()) && !stored.isCalled(expectedPermits)) {
-      throw mismatch(Integer.toString(stored.permits()));
+    boolean temporary = found.ttl().isFinite();
+    if (independent) {
+      return use(temporary ? ownSize(stored.revision()) : stored);
     }
-    size = stored;
-    checkFits(stored.permits());
+    if (stored.isCalled(expectedPermits) || (lastSize.get() != null && !temporary)) {
+      return use(stored);
+    }
+    if (temporary && user(line) == null && line.own().mine() == null) {
+      return stored.replaceUnused(keys, expectedPermits);
+    }
+    throw mismatch(Integer.toString(stored.permits()));
+  }
+
+  private SemaphoreSize ownSize(long revision) {
+    return new SemaphoreSize(expectedPermits, expectedPermits, false, revision);
+  }
+
+  private @Nullable Transaction use(SemaphoreSize size) {
+    lastSize.set(size);
+    checkFits(size.permits());
     return null;
+  }
+
+  /** Returns the entry of a holder or of another waiter, or null. */
+  private static @Nullable Entry user(SharedQueueSnapshot line) {
+    return line.blocker() != null ? line.blocker() : line.own().before();
   }
 
   /** Fails a request that could never be granted, and would block the waiters behind it. */
@@ -114,17 +166,17 @@ final class SemaphoreAdmission implements AdmissionRule {
   }
 
   private @Nullable Transaction withoutSize(SharedQueueSnapshot line) {
+    SemaphoreSize size = lastSize.get();
     if (size != null && size.permits() != expectedPermits) {
       // The entry of a resized semaphore was deleted.
       return SemaphoreSize.create(keys.size(), size.permits(), expectedPermits);
     }
-    checkFits(expectedPermits);
-    if (line.own().mine() != null) {
-      // A waiter was checked when it queued, and must be admitted even if the store is full.
-      size = new SemaphoreSize(expectedPermits, expectedPermits, false, 0);
-      return null;
+    // A waiter was checked when it queued, and must be admitted even if the store is full.
+    if (independent || line.own().mine() != null) {
+      return use(ownSize(0));
     }
-    Entry user = line.blocker() != null ? line.blocker() : line.own().before();
+    checkFits(expectedPermits);
+    Entry user = user(line);
     String theirs = user == null ? null : user.headers().first(SharedKeys.PERMITS).orElse(null);
     if (theirs != null && !theirs.equals(Integer.toString(expectedPermits))) {
       throw mismatch(theirs);
@@ -139,6 +191,6 @@ final class SemaphoreAdmission implements AdmissionRule {
             + permits
             + " permits, not "
             + expectedPermits
-            + ": use the same number everywhere, or resize it");
+            + ": use the same number everywhere, resize it, or call allowingOtherSizes()");
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.time.Duration;
 
 /**
@@ -58,9 +59,21 @@ record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
         new Condition.KeyAbsent(key), key, permits, options(permits, false).ttl(TEMPORARY));
   }
 
-  /** Sets the size to {@code permits}, and lets callers continue to specify {@code known}. */
-  Transaction change(String key, int permits, int known) {
-    return write(new Condition.KeyAt(key, revision), key, permits, options(known, anyNumber));
+  /** Replaces the temporary entry of a semaphore that has no holder and no waiter. */
+  Transaction replaceUnused(SharedKeys keys, int number) {
+    return Transaction.when(new Condition.KeyAt(keys.size(), revision))
+        .and(new Condition.NewestUnder(keys.held(), 0))
+        .and(new Condition.NewestUnder(keys.queue(), 0))
+        .then(createTemporary(keys.size(), number).operations().get(0))
+        .build();
+  }
+
+  /** Sets the size to {@code next}, and lets callers continue to specify the previous number. */
+  Transaction change(String key, int next, int expected) {
+    // Each instance of a deployment may repeat the resize.
+    int previous = next == permits ? named : permits;
+    int known = expected != next && isCalled(expected) ? expected : previous;
+    return write(new Condition.KeyAt(key, revision), key, next, options(known, anyNumber));
   }
 
   private static WriteOptions options(int named, boolean anyNumber) {

@@ -191,7 +191,7 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
   }
 
   private boolean mayProceed() {
-    return !requests.over() && !inGroup && !isWithdrawing();
+    return !requests.over() && !inGroup;
   }
 
   private void refresh() {
@@ -279,7 +279,6 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
 
   /** Handles a change of a key that blocks this attempt. */
   private void event(Entry entry) {
-    // A withdrawal has already decided whether to look for a hold, so none may be taken now.
     if (nextToEnter && mayProceed() && entry.isMarker() && entry.key().startsWith(keys.held())) {
       acquireAsHead();
     } else {

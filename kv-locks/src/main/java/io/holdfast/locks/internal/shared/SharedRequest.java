@@ -8,6 +8,8 @@ import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a read hold, write hold or permit.
@@ -34,18 +36,21 @@ record SharedRequest(
   }
 
   @Override
-  public String mode() {
-    return keys.line() + admission.blockers() + admission.permits();
-  }
-
-  @Override
   public String blockedReason() {
     return admission.blockedReason();
   }
 
   @Override
-  public String queue() {
-    return keys.line();
+  public Object kind() {
+    return List.of(keys, holders, admission.kind());
+  }
+
+  /** Readers are admitted together, which a few shared tickets would prevent. */
+  @Override
+  public Acquisition.@Nullable Request anonymous() {
+    return holders.equals(keys.readers())
+        ? null
+        : new SharedRequest(keys, holders, admission, times, queueing, RequesterId.UNKNOWN);
   }
 
   @Override

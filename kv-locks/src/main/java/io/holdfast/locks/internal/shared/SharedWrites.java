@@ -69,6 +69,7 @@ record SharedWrites(SharedKeys keys, LockRecord record, HoldKeys own, String tic
 
   /** Returns whether the transaction failed because the size entry changed. */
   static boolean hasOtherSize(Transaction refused, Result.Refused why) {
-    return refused.conditions().get(why.conditionIndex()) instanceof Condition.KeyAt;
+    Condition failed = refused.conditions().get(why.conditionIndex());
+    return failed instanceof Condition.KeyAt || failed instanceof Condition.KeyAbsent;
   }
 }

@@ -1,0 +1,179 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.session.Session;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claim to one grant. It makes consecutive attempts, each through the acquire window, until one
+ * ends for good or the claim is cancelled. Confined to the session's mailbox.
+ */
+final class Ticket implements AttemptListener {
+  /** Decides for whom a ticket works. */
+  interface Owner {
+    /** Returns the caller that has this ticket to itself, or null. */
+    default @Nullable Caller caller() {
+      return null;
+    }
+
+    /** Called before each attempt. It may cancel the ticket. */
+    default void sending() {}
+
+    /** See {@link Caller#queued}. */
+    default void queued() {}
+
+    /** Removes the ticket and a caller, and returns that caller, which receives the outcome. */
+    Caller ended(Ticket ticket, boolean granted);
+  }
+
+  private enum Phase {
+    /** Waits for the window, or pauses before the next attempt. */
+    UNSENT,
+    /** Occupies the window until the store answers. */
+    SENT,
+    QUEUED,
+    OVER
+  }
+
+  private final Session session;
+  private final WindowBacklog backlog;
+  private final Acquisition.Request request;
+  private final Backoff backoff;
+  private Owner owner;
+  private Phase phase = Phase.UNSENT;
+  private @Nullable AcquireAttempt attempt;
+  private FairLimiter.@Nullable Permit window;
+  private long sentNanos;
+  private Scheduler.Cancellation pause = () -> {};
+  private Runnable onMiss = () -> {};
+
+  Ticket(Admission admission, Acquisition.Request request, Owner owner) {
+    this.session = admission.session;
+    this.backlog = admission.backlog;
+    this.request = request;
+    this.backoff = session.backoff();
+    this.owner = owner;
+  }
+
+  void passTo(Owner next) {
+    owner = next;
+  }
+
+  boolean isUnsent() {
+    return phase == Phase.UNSENT;
+  }
+
+  void start() {
+    if (isUnsent()) {
+      window = session.windows.acquires().submit(request.name(), this::send);
+    }
+  }
+
+  private void send(FairLimiter.Permit permit) {
+    window = permit;
+    owner.sending();
+    if (isUnsent()) {
+      phase = Phase.SENT;
+      sentNanos = session.clock.nanos();
+      attempt = request.attempt(session, this);
+      attempt.start();
+    }
+  }
+
+  /** Ends the claim. {@code missed} runs later if the lock was not merely held all the time. */
+  void cancel(Runnable missed) {
+    phase = Phase.OVER;
+    onMiss = missed;
+    pause.cancel();
+    if (attempt == null) {
+      leaveWindow();
+    } else {
+      // Until it is sealed, the attempt costs the store as much as a live one.
+      attempt.cancel(this::leaveWindow);
+    }
+  }
+
+  private void leaveWindow() {
+    if (window != null) {
+      // Queued behind the current step, so that the next attempt does not start in its middle.
+      session.run(window::release);
+      window = null;
+    }
+  }
+
+  private void answered(Phase next) {
+    if (phase == Phase.SENT) {
+      backlog.occupied(session.clock.nanos() - sentNanos);
+    }
+    phase = next;
+    leaveWindow();
+  }
+
+  @Override
+  public void granted(Granted granted, FencingToken token, long revision) {
+    answered(Phase.OVER);
+    owner.ended(this, true).granted(granted, token, revision);
+  }
+
+  @Override
+  public void busy() {
+    answered(Phase.OVER);
+    owner.ended(this, false).busy();
+  }
+
+  @Override
+  public void failed(Throwable error) {
+    if (phase != Phase.OVER) {
+      phase = Phase.OVER;
+      leaveWindow();
+      owner.ended(this, false).failed(error);
+    }
+  }
+
+  @Override
+  public void restart() {
+    if (phase != Phase.OVER) {
+      phase = Phase.UNSENT;
+      attempt = null;
+      leaveWindow();
+      pause = session.after(backoff.next(), this::start);
+    }
+  }
+
+  @Override
+  public void queued() {
+    if (phase == Phase.SENT || phase == Phase.QUEUED) {
+      // First, so that callers whose time is up leave before the window lets them send.
+      owner.queued();
+      answered(Phase.QUEUED);
+    }
+  }
+
+  @Override
+  public void retrying(Throwable error) {
+    Caller caller = owner.caller();
+    if (caller != null) {
+      caller.retrying(error);
+    }
+  }
+
+  @Override
+  public void missed() {
+    onMiss.run();
+  }
+
+  @Override
+  public boolean hasLeft() {
+    Caller caller = owner.caller();
+    return caller != null && caller.hasLeft();
+  }
+
+  @Override
+  public long timeoutNanos() {
+    Caller caller = owner.caller();
+    return caller == null ? Long.MAX_VALUE : caller.timeoutNanos();
+  }
+}

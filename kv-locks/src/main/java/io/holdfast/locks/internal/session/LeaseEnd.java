@@ -1,0 +1,123 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.protocol.LeasedKey;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes a lease from the store after its term. Confined to the session's mailbox. */
+final class LeaseEnd {
+  private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
+  private static final int MAX_DELETE_ATTEMPTS = 10;
+
+  /** When the lease is deleted. */
+  enum Policy {
+    /** At once, or after the safety margin if holders may still be working. */
+    DELETE,
+    /** As {@link #DELETE}, except that only closing deletes a lease with working holders. */
+    KEEP_AFTER_LOSS,
+    /** As {@link #DELETE}, except that a closed lease is left to expire. */
+    EXPIRE
+  }
+
+  private enum Phase {
+    NOT_BEGUN,
+    /** The lease stays in the store, so that its holders can stop. */
+    STOPPING,
+    /** The lease is being deleted, or is gone. */
+    LEAVING
+  }
+
+  /** Completes when the lease is deleted or left to expire, with whether it was still alive. */
+  final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+
+  Policy policy = Policy.DELETE;
+
+  /** Why the lease could not be deleted. */
+  @Nullable Throwable failure;
+
+  private final Session session;
+  private final LeasedKey record;
+  private final Function<Bucket, CompletionStage<Boolean>> deletion;
+  private Phase phase = Phase.NOT_BEGUN;
+  private Scheduler.Cancellation timer = () -> {};
+
+  LeaseEnd(Session session, LeasedKey record, Function<Bucket, CompletionStage<Boolean>> deletion) {
+    this.session = session;
+    this.record = record;
+    this.deletion = deletion;
+  }
+
+  /** Ends a lease whose holders need no time to stop. It is repeated after an error. */
+  void now() {
+    timer.cancel();
+    phase = Phase.STOPPING;
+    if (policy == Policy.EXPIRE) {
+      gone.complete(true);
+    } else {
+      delete();
+    }
+  }
+
+  /** Gives the holders as much time to stop as expiry would. It is repeated after an error. */
+  void afterMargin() {
+    timer.cancel();
+    phase = Phase.STOPPING;
+    if (policy != Policy.KEEP_AFTER_LOSS) {
+      timer = session.afterUrgent(session.margin(record.ttl()), this::deleteUnlessBusy);
+    }
+  }
+
+  /** Leaves the lease to expire if deleting it would delay the renewals of others. */
+  private void deleteUnlessBusy() {
+    if (phase == Phase.STOPPING && session.renewals.isFull()) {
+      timer = session.afterUrgent(record.ttl(), this::expired);
+    } else {
+      delete();
+    }
+  }
+
+  private void expired() {
+    if (phase == Phase.STOPPING && session.renewals.isFull()) {
+      phase = Phase.LEAVING;
+      gone.complete(true);
+    } else {
+      delete();
+    }
+  }
+
+  /** Deletes the lease now, if it only stays for its holders to stop. */
+  void delete() {
+    if (phase == Phase.STOPPING) {
+      phase = Phase.LEAVING;
+      timer.cancel();
+      send(session.backoff(), 1, false);
+    }
+  }
+
+  /** {@code uncertain} is whether an earlier request may have been applied. */
+  private void send(Backoff backoff, int attempt, boolean uncertain) {
+    session.requestUrgent(
+        deletion,
+        alive -> gone.complete(alive || uncertain),
+        error -> {
+          if (Session.isRetryable(error) && attempt < MAX_DELETE_ATTEMPTS) {
+            boolean sent = uncertain || error instanceof IndeterminateException;
+            session.afterUrgent(backoff.next(), () -> send(backoff, attempt + 1, sent));
+          } else {
+            log.debug(
+                "Lease {} was not deleted; it will expire after its TTL", record.key(), error);
+            failure = error instanceof NotFoundException ? null : error;
+            gone.complete(failure != null);
+          }
+        });
+  }
+}

@@ -1,10 +1,12 @@
 package registry;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /** The types that a service injects on Spring Boot 4. */
@@ -20,9 +22,14 @@ record Registries(
 
     RegistryService.check(
         lock.tryLock(Duration.ofSeconds(5), Duration.ofSeconds(2)), "the lock is free");
-    renewable.renewLock("report", Duration.ofMinutes(1));
+    CompletableFuture.runAsync(() -> renewable.renewLock("report", Duration.ofMinutes(1))).join();
+    renewable.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+    DistributedLock renewed = plain.obtain("import");
+    renewed.lock(Duration.ofSeconds(1));
+    renewable.setRenewalTaskScheduler(null);
     Thread.sleep(2_500);
-    // Throws if the first TTL still applied.
+    // Each throws if its first TTL still applied.
+    renewed.unlock();
     lock.unlock();
   }
 }

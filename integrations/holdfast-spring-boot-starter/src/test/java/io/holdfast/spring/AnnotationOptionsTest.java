@@ -146,6 +146,17 @@ class AnnotationOptionsTest {
   }
 
   @Test
+  void shouldApplyItsOwnNumberOfPermitsWhileAnotherVersionUsesTheSemaphore() throws Exception {
+    try (Hold first = locks.semaphore("pool", 5).acquire(LONG)) {
+      service.pooled();
+      try (Hold second = locks.semaphore("pool", 5).acquire(LONG)) {
+        assertTrue(first.held() && second.held());
+        assertTrue(assertThrows(LockTimeoutException.class, service::pooled).isBusy());
+      }
+    }
+  }
+
+  @Test
   void shouldLoseTheLockAfterTheMaximumHoldTime() {
     assertThrows(LockLostException.class, service::overrun);
   }

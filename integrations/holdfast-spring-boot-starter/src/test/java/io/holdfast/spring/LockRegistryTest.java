@@ -20,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** What only Spring Integration 7 has is tested by {@code build/spring/registry}. */
 @Timeout(30)
@@ -77,17 +78,19 @@ class LockRegistryTest {
   }
 
   @Test
-  void shouldRenewOnlyALockThatThisThreadHolds() throws Exception {
+  void shouldRenewFromAnyThreadButOnlyWhileTheLockIsHeld() throws Exception {
     var renewable = context.getBean(RenewableLockRegistry.class);
     assertThrows(IllegalMonitorStateException.class, () -> renewable.renewLock("r"));
     var lock = (ThreadOwnedLock) registry.obtain("r");
     assertTrue(lock.tryLock());
 
     renewable.renewLock("r");
+    CompletableFuture.runAsync(() -> renewable.renewLock("r")).get();
     context.getBean(ExpirableLockRegistry.class).expireUnusedOlderThan(0);
 
     assertEquals(1, lock.getHoldCount());
     lock.unlock();
+    assertThrows(IllegalMonitorStateException.class, () -> renewable.renewLock("r"));
   }
 
   @Test
@@ -102,5 +105,24 @@ class LockRegistryTest {
     lock.currentHold().lost().toCompletableFuture().get();
     assertThrows(IllegalMonitorStateException.class, () -> renewable.renewLock("t"));
     assertThrows(IllegalMonitorStateException.class, lock::unlock);
+  }
+
+  @Test
+  void shouldNotLimitAHoldWhileARenewalSchedulerIsSet() throws Exception {
+    var renewable = context.getBean(RenewableLockRegistry.class);
+    var renew = renewable.getClass().getMethod("renewLock", Object.class, Duration.class);
+    var lock = (ThreadOwnedLock) registry.obtain("s");
+    assertTrue(lock.tryLock());
+
+    renewable.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+    try {
+      renew.invoke(renewable, "s", Duration.ofMillis(1));
+    } finally {
+      renewable.setRenewalTaskScheduler(null);
+    }
+
+    lock.currentHold().ensureHeldFor(Duration.ofSeconds(1));
+    assertEquals(1, lock.getHoldCount());
+    lock.unlock();
   }
 }

@@ -128,7 +128,7 @@ record LockDeclaration(
 
   private Acquirable shared(Locks locks, String lock) {
     if (mode() == Mode.PERMIT) {
-      return locks.semaphore(lock, annotation.permits());
+      return locks.semaphore(lock, annotation.permits()).allowingOtherSizes();
     }
     var both = locks.readWriteLock(lock);
     return mode() == Mode.READ ? both.readLock() : both.writeLock();

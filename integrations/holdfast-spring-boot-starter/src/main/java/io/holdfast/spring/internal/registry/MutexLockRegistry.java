@@ -7,8 +7,10 @@ import io.holdfast.locks.internal.namespace.Namespace;
 import io.holdfast.spring.internal.method.LockName;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * A registry with the interfaces of Spring's JDBC and Redis registries, in Spring Integration 6 and
@@ -19,6 +21,7 @@ public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRe
   private final Namespace namespace;
   private final NameCollisions collisions;
   private final Scheduler scheduler;
+  private final Renewals renewals = new Renewals();
 
   public MutexLockRegistry(
       Locks locks, Namespace namespace, NameCollisions collisions, Scheduler scheduler) {
@@ -35,7 +38,7 @@ public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRe
 
   private RegistryLock lock(Object key) {
     String name = namespace.lockName(LockName.textOf(key, "the lock key"));
-    return new RegistryLock(locks, name, collisions, scheduler);
+    return new RegistryLock(locks, name, collisions, scheduler, renewals);
   }
 
   /** Has nothing to do, because an unused lock takes no memory. */
@@ -45,6 +48,12 @@ public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRe
   @Override
   public void renewLock(Object key) {
     lock(key).renew(null);
+  }
+
+  /** Runs nothing on the scheduler, because the client's lease already renews every hold. */
+  @Override
+  public void setRenewalTaskScheduler(@Nullable TaskScheduler renewing) {
+    renewals.setAutomatic(renewing != null);
   }
 
   /** Implements the method that Spring Integration 7 adds. */

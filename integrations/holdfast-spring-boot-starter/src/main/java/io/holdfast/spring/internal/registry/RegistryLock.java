@@ -7,6 +7,7 @@ import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockOwnershipException;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.Mutex;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.namespace.NameCollisions;
@@ -24,7 +25,8 @@ import org.springframework.util.ClassUtils;
  * The lock of one registry key. It is a proxy, because the interface {@code DistributedLock} exists
  * only in Spring Integration 7. Locks of one key are equal.
  */
-record RegistryLock(Locks locks, String name, NameCollisions collisions, Scheduler scheduler)
+record RegistryLock(
+    Locks locks, String name, NameCollisions collisions, Scheduler scheduler, Renewals renewals)
     implements InvocationHandler {
   private static final ClassLoader LOADER = RegistryLock.class.getClassLoader();
   private static final Class<?>[] INTERFACES = interfaces();
@@ -71,6 +73,8 @@ record RegistryLock(Locks locks, String name, NameCollisions collisions, Schedul
       Object result = call(method, arguments);
       if (Boolean.FALSE.equals(result)) {
         collisions.checkHolder(name);
+      } else {
+        renewals.add(locks.mutex(name).asLock().currentHold());
       }
       return result;
     } finally {
@@ -89,7 +93,8 @@ record RegistryLock(Locks locks, String name, NameCollisions collisions, Schedul
     }
     // What is left is lock(ttl) and tryLock(waitTime, ttl).
     Duration ttl = (Duration) arguments[arguments.length - 1];
-    Lock limited = locks.mutex(name).atMost(inRange(ttl)).asLock();
+    Mutex mutex = locks.mutex(name);
+    Lock limited = (renewals.isAutomatic() ? mutex : mutex.atMost(inRange(ttl))).asLock();
     if (arguments.length == 1) {
       limited.lock();
       return null;
@@ -103,13 +108,13 @@ record RegistryLock(Locks locks, String name, NameCollisions collisions, Schedul
   }
 
   /**
-   * Checks that the calling thread holds the lock, and restarts its TTL.
+   * Checks that any thread of this process holds the lock, and restarts its TTL.
    *
    * @param ttl the new TTL, or null for the one that the hold has, if any
    */
   void renew(@Nullable Duration ttl) {
-    Hold hold = locks.mutex(name).asLock().currentHold();
-    if (hold instanceof HeldLock own) {
+    Hold hold = renewals.hold(name).orElseGet(locks.mutex(name).asLock()::currentHold);
+    if (hold instanceof HeldLock own && (own.maximum() != null || !renewals.isAutomatic())) {
       Duration next = ttl == null ? own.maximum() : inRange(ttl);
       if (next != null) {
         restart(own, next);

@@ -21,7 +21,7 @@ final class BenchOptions {
   private static final List<Workload> QUEUES =
       List.of(Workload.QUEUE_MUTEX, Workload.QUEUE_SEMAPHORE, Workload.QUEUE_READERS);
   private static final List<Workload> OVERLOADS =
-      List.of(Workload.OVERLOAD_HOT, Workload.OVERLOAD_FREE);
+      List.of(Workload.OVERLOAD_HOT, Workload.OVERLOAD_SEMAPHORE, Workload.OVERLOAD_FREE);
 
   @Parameters(
       arity = "0..*",
@@ -31,7 +31,7 @@ final class BenchOptions {
           "Workloads to run: put, get, counter, create-delete, lock, contended-lock,"
               + " election, watch, fan-out, start (default: all of these); queue-mutex,"
               + " queue-semaphore, queue-readers, or queue for those three; overload-hot,"
-              + " overload-free, or overload for both.")
+              + " overload-semaphore, overload-free, or overload for those three.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -41,7 +41,7 @@ final class BenchOptions {
           "Concurrent callers, or watchers for fan-out, 1 to 1024 (default: both 1 and 64"
               + " for put and lock, 64 for get and create-delete, 8 for counter, 16 for"
               + " contended-lock, 3 for election, 100 for fan-out; 16 and 256 to measure the"
-              + " capacity in overload-hot and overload-free).")
+              + " capacity in the overload workloads).")
   private @Nullable Integer callers;
 
   @Option(

@@ -107,7 +107,8 @@ public final class BenchRun {
       return;
     }
     var queue = row.workload().queue();
-    if (queue.isPresent() && !target.queues(queue.get())) {
+    if ((queue.isPresent() && !target.queues(queue.get()))
+        || !OverloadLoad.supports(target, row.workload())) {
       return;
     }
     Load load;

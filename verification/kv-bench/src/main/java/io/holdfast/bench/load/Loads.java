@@ -59,7 +59,7 @@ public final class Loads {
       }
       case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
           throw new IllegalArgumentException("cannot prepare a queue workload here; use QueueLoad");
-      case OVERLOAD_HOT, OVERLOAD_FREE ->
+      case OVERLOAD_HOT, OVERLOAD_SEMAPHORE, OVERLOAD_FREE ->
           throw new IllegalArgumentException("cannot prepare an overload here; use OverloadLoad");
       case START ->
           throw new IllegalArgumentException("the start workload is not a load; use StartProbe");
@@ -125,6 +125,7 @@ public final class Loads {
           QUEUE_SEMAPHORE,
           QUEUE_READERS,
           OVERLOAD_HOT,
+          OVERLOAD_SEMAPHORE,
           OVERLOAD_FREE ->
           throw new IllegalArgumentException(row.workload() + " has no per-caller operation");
     };

@@ -41,6 +41,18 @@ public final class OverloadLoad implements Load {
   /** The connections that hold a lock of their own throughout a round. */
   private final List<QueueClient> holders = new ArrayList<>();
 
+  /** Returns whether a server has the kind of lock that a workload needs. */
+  public static boolean supports(BenchTarget target, Workload workload) {
+    return kind(workload) == QueueClient.Kind.MUTEX
+        || (target.locksAsynchronously() && target.queues(kind(workload)));
+  }
+
+  private static QueueClient.Kind kind(Workload workload) {
+    return workload == Workload.OVERLOAD_SEMAPHORE
+        ? QueueClient.Kind.SEMAPHORE
+        : QueueClient.Kind.MUTEX;
+  }
+
   /** Prepares an overload workload. */
   public OverloadLoad(Row row, BenchTarget target, Consumer<String> progress) {
     this.row = row;
@@ -120,7 +132,7 @@ public final class OverloadLoad implements Load {
       }
       TimedCalls calls = target.locksAsynchronously() ? asynchronous(prefix) : blocking();
       open.add(0, calls);
-      boolean hot = row.workload() == Workload.OVERLOAD_HOT;
+      boolean hot = row.workload() != Workload.OVERLOAD_FREE;
       return new Arrivals(calls, caller -> hot ? prefix : prefix + "-" + caller, TIMEOUT);
     } catch (InterruptedException | RuntimeException e) {
       throw e;
@@ -149,7 +161,7 @@ public final class OverloadLoad implements Load {
   }
 
   private QueueClient connectHolder(String prefix) throws Exception {
-    QueueClient client = target.connectQueue(QueueClient.Kind.MUTEX);
+    QueueClient client = target.connectQueue(kind(row.workload()));
     open.add(client);
     holders.add(client);
     // Closing the client ends the hold.

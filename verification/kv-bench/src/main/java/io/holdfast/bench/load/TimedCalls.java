@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 
-/** Starts calls that acquire a mutex within a timeout and release it. Thread-safe. */
+/** Starts calls that acquire a lock within a timeout and release it. Thread-safe. */
 interface TimedCalls extends AutoCloseable {
   /**
    * Starts a call without blocking.

@@ -36,6 +36,8 @@ public enum Workload {
   QUEUE_READERS("queue-readers", "readers behind a writer", 10_000, 100),
   /** More callers arrive at one mutex than it can serve. */
   OVERLOAD_HOT("overload-hot", "overload of one mutex", 16, 4),
+  /** More callers arrive at one semaphore than it can serve. */
+  OVERLOAD_SEMAPHORE("overload-semaphore", "overload of one semaphore", 16, 4),
   /** More callers arrive at free mutexes than the server can serve. */
   OVERLOAD_FREE("overload-free", "overload of free mutexes", 256, 4);
 
@@ -83,6 +85,7 @@ public enum Workload {
           QUEUE_SEMAPHORE,
           QUEUE_READERS,
           OVERLOAD_HOT,
+          OVERLOAD_SEMAPHORE,
           OVERLOAD_FREE ->
           false;
     };
@@ -95,7 +98,7 @@ public enum Workload {
 
   /** Returns whether callers arrive at multiples of the measured capacity. */
   public boolean overloads() {
-    return this == OVERLOAD_HOT || this == OVERLOAD_FREE;
+    return this == OVERLOAD_HOT || this == OVERLOAD_SEMAPHORE || this == OVERLOAD_FREE;
   }
 
   /** Returns what the waiters request, or empty if this is not a queue workload. */
@@ -130,7 +133,7 @@ public enum Workload {
               Metric.CPU_PER_GRANT,
               Metric.BASELINE_CPU_PER_GRANT,
               Metric.CPU_RATIO);
-      case OVERLOAD_HOT, OVERLOAD_FREE ->
+      case OVERLOAD_HOT, OVERLOAD_SEMAPHORE, OVERLOAD_FREE ->
           List.of(
               Metric.CAPACITY,
               Metric.SUCCESSFUL_AT_1,

@@ -23,7 +23,7 @@ class OverloadLoadTest {
 
   @Tag("extended")
   @ParameterizedTest
-  @EnumSource(names = {"OVERLOAD_HOT", "OVERLOAD_FREE"})
+  @EnumSource(names = {"OVERLOAD_HOT", "OVERLOAD_SEMAPHORE", "OVERLOAD_FREE"})
   void shouldReportEveryHeadlineMetricAgainstARealServer(Workload workload) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var target = NatsTarget.at(node.url().orElseThrow(), List.of());

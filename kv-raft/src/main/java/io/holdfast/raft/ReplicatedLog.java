@@ -14,6 +14,7 @@ import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.MemberList;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
@@ -315,7 +316,12 @@ final class ReplicatedLog implements CommandLog {
 
   @Override
   public CompletableFuture<Outcome> submit(Command command, long bytes) {
-    return reportRejection(writes.submit(command, bytes));
+    return submit(command, bytes, Sender.LOCAL);
+  }
+
+  @Override
+  public CompletableFuture<Outcome> submit(Command command, long bytes, Sender sender) {
+    return reportRejection(writes.submit(command, bytes, sender));
   }
 
   /** Notifies the listener if the command was rejected immediately. */

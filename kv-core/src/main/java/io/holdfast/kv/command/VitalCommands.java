@@ -2,19 +2,18 @@ package io.holdfast.kv.command;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.internal.LockWrites;
 import java.util.List;
 
 /**
- * Identifies priority commands, which keep or release existing resources: renewals, releases,
- * hand-overs, deletes and expiry. They are still accepted when the disk is full (guarantee G15) or
- * the store is overloaded (guarantee G35).
+ * Identifies the commands that keep or release existing resources: renewals, releases, hand-overs,
+ * deletes and expiry. They are still accepted when the disk is full (guarantee G15).
  */
 public final class VitalCommands {
-  private static final int MAX_OVERTAKING_VALUE_BYTES = 4 << 10;
 
   private VitalCommands() {}
 
-  /** Returns whether {@code command} has priority. */
+  /** Returns whether a full disk accepts {@code command}. */
   public static boolean include(Command command) {
     if (command instanceof Command.Write write) {
       return include(write.operations(), write.conditions());
@@ -27,10 +26,7 @@ public final class VitalCommands {
             && set.action() != Command.SetConsumer.Action.DELETE));
   }
 
-  /**
-   * Returns whether a write has priority. Every operation must qualify, so that adding a release
-   * cannot give priority to other writes.
-   */
+  /** Returns whether a full disk accepts a write. Every operation must qualify. */
   public static boolean include(List<Operation> operations, List<Condition> conditions) {
     for (Operation operation : operations) {
       if (!frees(operation) && !keeps(operation, conditions)) {
@@ -46,19 +42,9 @@ public final class VitalCommands {
         && mayOvertake(write.operations(), write.conditions());
   }
 
-  /**
-   * Returns whether a write has priority and may also overtake queued writes, as renewals and
-   * releases do. It must be conditional, since an unconditional delete has to stay behind an
-   * earlier put, and must not carry a large value.
-   */
+  /** Returns whether a write is a renewal or release of the lock protocol, which has priority. */
   public static boolean mayOvertake(List<Operation> operations, List<Condition> conditions) {
-    long valueBytes = 0;
-    for (Operation operation : operations) {
-      valueBytes += operation instanceof Operation.Put put ? put.value().length() : 0;
-    }
-    return !conditions.isEmpty()
-        && valueBytes <= MAX_OVERTAKING_VALUE_BYTES
-        && include(operations, conditions);
+    return LockWrites.hasPriority(operations);
   }
 
   private static boolean frees(Operation operation) {

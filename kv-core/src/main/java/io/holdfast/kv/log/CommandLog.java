@@ -2,6 +2,7 @@ package io.holdfast.kv.log;
 
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 public interface CommandLog extends AutoCloseable {
   /**
    * Submits a command. The future completes once it is durable and applied. Commands from one
-   * thread apply in submission order.
+   * thread apply in submission order, except for lease renewals and lock releases.
    *
    * <p>The future fails with {@link io.holdfast.kv.UnavailableException} or {@link
    * io.holdfast.kv.OverloadedException} if the command will never be applied, or with {@link
@@ -32,6 +33,24 @@ public interface CommandLog extends AutoCloseable {
    */
   default CompletableFuture<Outcome> submit(Command command, long bytes) {
     return submit(command);
+  }
+
+  /**
+   * Submits a command of {@code sender}. The default suits a log that rejects a command at once or
+   * not at all.
+   */
+  default CompletableFuture<Outcome> submit(Command command, long bytes, Sender sender) {
+    HoldfastException refusal = sender.refusal();
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    CompletableFuture<Outcome> answer = submit(command, bytes);
+    if (answer.isCompletedExceptionally()) {
+      var unused =
+          answer.whenComplete(
+              (none, failure) -> sender.failed(failure instanceof OverloadedException));
+    }
+    return answer;
   }
 
   /** Returns the reason writes are currently rejected, or empty if none is known. */

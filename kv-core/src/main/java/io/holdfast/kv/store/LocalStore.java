@@ -11,6 +11,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.AppliedState;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.watch.StoreView;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,17 @@ public interface LocalStore extends KeyValueStore {
    * @return its outcome; fails if {@link io.holdfast.kv.command.CommandRules} rejects the command
    */
   CompletableFuture<Outcome> submit(Command command);
+
+  /**
+   * Submits a raw command on behalf of a client.
+   *
+   * @param command the command
+   * @param sender the client, or the chain of its writes that the command continues
+   * @return its outcome
+   */
+  default CompletableFuture<Outcome> submit(Command command, Sender sender) {
+    return submit(command);
+  }
 
   /**
    * Waits for local state to become current.

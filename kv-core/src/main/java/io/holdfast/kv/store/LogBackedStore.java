@@ -24,6 +24,7 @@ import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.CommandLog;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -142,15 +143,20 @@ public final class LogBackedStore implements LocalStore {
 
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
+    return submit(command, Sender.LOCAL);
+  }
+
+  @Override
+  public CompletableFuture<Outcome> submit(Command command, Sender sender) {
     long startNanos = events.begin();
-    CompletableFuture<Outcome> answer = admitted(command);
+    CompletableFuture<Outcome> answer = admitted(command, sender);
     events.wrote(command, startNanos, answer);
     return answer;
   }
 
-  private CompletableFuture<Outcome> admitted(Command command) {
+  private CompletableFuture<Outcome> admitted(Command command, Sender sender) {
     try {
-      return log.submit(command, rules.check(command));
+      return log.submit(command, rules.check(command), sender);
     } catch (HoldfastException refused) {
       return CompletableFuture.failedFuture(refused);
     }

@@ -22,7 +22,7 @@ class VitalCommandsTest {
       Operation.Put.of("a", Bytes.EMPTY).withTtl(Ttl.of(Duration.ofSeconds(10)));
 
   @Test
-  void shouldPrioritizeRenewalsAndRemovals() {
+  void shouldIncludeRenewalsAndRemovals() {
     Operation handOver = Operation.Put.of("a", Bytes.EMPTY).ownedBy(new LeaseRef("lease", 7));
 
     assertTrue(includeAtOne(DELETE));
@@ -33,14 +33,14 @@ class VitalCommandsTest {
   }
 
   @Test
-  void shouldNotPrioritizeWritesThatAddData() {
+  void shouldExcludeWritesThatAddData() {
     assertFalse(includeAtOne(PUT));
     assertFalse(VitalCommands.include(List.of(RENEWAL), List.of()), "a lease that begins");
     assertFalse(VitalCommands.include(new Command.CreateBucket(BucketConfig.of("bucket"))));
   }
 
   @Test
-  void shouldNotPrioritizeAReleaseCombinedWithAPut() {
+  void shouldExcludeAReleaseCombinedWithAPut() {
     assertFalse(includeAtOne(DELETE, PUT));
     assertFalse(includeAtOne(RENEWAL, Operation.Put.of("c", Bytes.EMPTY)));
   }

@@ -3,6 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.connection.internal.InputThrottle;
+import io.holdfast.net.connection.internal.WriteChains;
 import io.holdfast.net.protocol.Message;
 import io.holdfast.net.protocol.ServerFrame;
 import io.netty.buffer.Unpooled;
@@ -36,6 +37,7 @@ final class Connection implements Receiver {
   private final EventLoop loop;
   private final Mailbox mailbox;
   private final InputThrottle input;
+  private final WriteChains chains = new WriteChains();
   private final long maxPendingBytes;
   private final Runnable whenSlow;
   private final AtomicLong queuedBytes = new AtomicLong();
@@ -63,6 +65,10 @@ final class Connection implements Receiver {
 
   int id() {
     return id;
+  }
+
+  WriteChains chains() {
+    return chains;
   }
 
   InputThrottle input() {

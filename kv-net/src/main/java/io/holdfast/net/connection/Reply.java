@@ -2,6 +2,8 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.log.Sender;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -52,6 +54,16 @@ public interface Reply {
    */
   default <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     return write;
+  }
+
+  /**
+   * Returns the sender of this request's write. Call it once, while handling the request.
+   *
+   * @param after the request number of the write that this one follows in a chain, 0 if it starts a
+   *     chain, or -1 if it belongs to none
+   */
+  default Sender sender(MessageId id, long after) {
+    return Sender.LOCAL;
   }
 
   /** Returns the event loop of the requesting connection, or {@code fallback} if there is none. */

@@ -2,6 +2,8 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.protocol.Message;
 import java.util.concurrent.CompletionStage;
@@ -72,5 +74,10 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
   @Override
   public Executor eventLoopOr(Executor fallback) {
     return requester::later;
+  }
+
+  @Override
+  public Sender sender(MessageId id, long after) {
+    return requester.chains().next(id, after);
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
@@ -111,7 +112,8 @@ public final class ExtensionService implements RequestService {
           if (authorizer != null) {
             authorizer.checkTransaction(txn.transaction());
           }
-          yield reply.trackWrite(writes.transact(bucket, txn, request.client()));
+          Sender sender = reply.sender(txn.id(), fields.number("after", -1));
+          yield reply.trackWrite(writes.transact(bucket, txn, request.client(), sender));
         }
         case STATUS -> {
           if (authorizer != null) {

@@ -7,6 +7,8 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.LockWrites;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.WriteAudit;
@@ -24,7 +26,7 @@ final class TransactionHandler {
   }
 
   /** Submits a transaction, rejecting reserved headers. */
-  CompletionStage<Bytes> transact(String bucket, TxnRequest request, String client) {
+  CompletionStage<Bytes> transact(String bucket, TxnRequest request, String client, Sender sender) {
     var write =
         new Command.Write(
             bucket,
@@ -34,7 +36,7 @@ final class TransactionHandler {
             notAfter(request.timeoutMillis()));
     WriteAudit.record(store, write, client);
     return store
-        .submit(write)
+        .submit(write, sender)
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Written written && !written.duplicate()) {
@@ -44,15 +46,15 @@ final class TransactionHandler {
             });
   }
 
-  /** An eviction is a notice to the holder followed by a release; see the lock protocol. */
+  /**
+   * An eviction is a notice to the holder followed by the release of each permit; see the lock
+   * protocol.
+   */
   private static void auditEviction(Command.Write write, String client) {
     List<Operation> operations = write.operations();
-    if (operations.size() == 2
-        && operations.get(0) instanceof Operation.Delete notice
-        && notice.key().startsWith("evicted.")) {
-      AuditLog.action(
-          client,
-          "evicted the holder of " + operations.get(1).key() + " in bucket " + write.bucket());
+    if (operations.size() > 1 && LockWrites.isEvictionNotice(operations.get(0))) {
+      String lock = operations.get(operations.size() - 1).key();
+      AuditLog.action(client, "evicted the holder of " + lock + " in bucket " + write.bucket());
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.ListingDigest;
@@ -85,8 +86,9 @@ class RemoteLoadTest {
 
   @Test
   void shouldRenewAndReadALeaseDuringABurstOfWrites() throws Exception {
-    var lease = WriteOptions.DEFAULT.ttl(Duration.ofHours(1));
-    long revision = remote.create("lease", Bytes.EMPTY, lease);
+    var lease =
+        WriteOptions.DEFAULT.ttl(Duration.ofHours(1)).headers(Headers.of("Lease-Renewal", "1"));
+    long revision = remote.create("lease.1", Bytes.EMPTY, lease);
     var value = Bytes.wrap(new byte[64 << 10]);
     requests.set(0);
 
@@ -96,9 +98,9 @@ class RemoteLoadTest {
             .toList();
 
     assertEquals(64, requests.get(), "4 MiB were sent");
-    assertThrows(OverloadedException.class, () -> remote.get("lease"));
-    long renewed = remote.direct().update("lease", Bytes.EMPTY, revision, lease);
-    assertEquals(renewed, remote.direct().get("lease").orElseThrow().revision());
+    assertThrows(OverloadedException.class, () -> remote.get("lease.1"));
+    long renewed = remote.direct().update("lease.1", Bytes.EMPTY, revision, lease);
+    assertEquals(renewed, remote.direct().get("lease.1").orElseThrow().revision());
     publishesPass.complete("pass");
     assertEquals(200, burst.stream().map(CompletableFuture::join).distinct().count());
   }

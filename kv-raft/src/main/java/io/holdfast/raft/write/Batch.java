@@ -7,6 +7,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -15,6 +16,8 @@ import java.util.function.Supplier;
  * may complete them. Immutable.
  */
 final class Batch {
+  static final Batch EMPTY = new Batch(0, List.of(), 0);
+
   private final long term;
   private final List<Submission> submissions;
   private final long bytes;
@@ -64,6 +67,17 @@ final class Batch {
   void complete(List<Outcome> outcomes) {
     for (int i = 0; i < submissions.size(); i++) {
       submissions.get(i).answer().complete(outcomes.get(i));
+    }
+  }
+
+  void breakChains(boolean overloaded) {
+    submissions.forEach(submission -> submission.sender().failed(overloaded));
+  }
+
+  /** Fails commands whose chains are broken. */
+  void failDependent() {
+    for (Submission each : submissions) {
+      each.answer().completeExceptionally(Objects.requireNonNull(each.sender().refusal()));
     }
   }
 

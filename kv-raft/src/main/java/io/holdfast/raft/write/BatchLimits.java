@@ -11,7 +11,8 @@ import io.holdfast.kv.InvalidArgumentException;
  * @param batchesUnderWay the maximum number of uncommitted batches
  * @param commandsInFlight the maximum number of pending commands
  * @param bytesInFlight the maximum total size of pending commands
- * @param reservedCommands extra command capacity for renewals, releases and deletes
+ * @param reservedCommands extra command capacity for lease renewals and lock releases, of which one
+ *     client can use half
  * @param reservedBytes extra byte capacity for those commands
  */
 public record BatchLimits(

@@ -2,12 +2,18 @@ package io.holdfast.raft.write;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>Commands wait for a leader until their {@link WaitLimit}. Batches that were definitely not
  * written return to the front of the queue. Each command completes exactly once, and commands from
  * one thread keep their order, except that renewals and releases pass a backlog. {@link QueueDelay}
- * keeps that backlog short.
+ * keeps that backlog short. A command that fails takes the later ones of its {@linkplain Sender
+ * chain} with it.
  *
  * <p>Thread-safe. Batches are dispatched outside {@link #lock}, by one thread at a time, and
  * futures complete outside it too.
@@ -82,28 +89,31 @@ final class Batcher {
   }
 
   /** Queues a command whose encoded size is known. */
-  CompletableFuture<Outcome> submit(Command command, long bytes) {
-    return submit(Submission.of(command, bytes, waitLimit));
+  CompletableFuture<Outcome> submit(Command command, long bytes, Sender sender) {
+    return submit(Submission.of(command, bytes, sender, waitLimit));
   }
 
-  private CompletableFuture<Outcome> submit(Submission submission) {
+  private CompletableFuture<Outcome> submit(Submission offered) {
     Batch next = null;
     HoldfastException refusal;
     lock.lock();
     try {
+      Submission submission = admission.withinShare(offered);
       refusal = refusal(submission);
       if (refusal == null) {
         open.add(submission);
         next = beginSealing();
+      } else {
+        offered.sender().failed(refusal instanceof OverloadedException);
       }
     } finally {
       lock.unlock();
     }
     if (refusal != null) {
-      submission.answer().completeExceptionally(refusal);
+      offered.answer().completeExceptionally(refusal);
     }
     seal(next);
-    return submission.answer();
+    return offered.answer();
   }
 
   /**
@@ -127,8 +137,11 @@ final class Batcher {
   }
 
   private @Nullable HoldfastException refusal(Submission submission) {
-    HoldfastException rejection = gate.refusal(submission.priority());
-    if (rejection == null && !submission.priority() && open.fills(limits)) {
+    HoldfastException rejection = gate.refusal(submission.isVital());
+    if (rejection == null) {
+      rejection = submission.sender().refusal();
+    }
+    if (rejection == null && !submission.isReserved() && open.fills(limits)) {
       long ahead = queueDelay.batchesAhead(submission, open.size(), open.bytes());
       rejection = queueDelay.refusal(ahead, sealed.oldestNanos());
     }
@@ -213,48 +226,84 @@ final class Batcher {
 
   /** Fails a batch. {@code cause} creates one exception per caller. */
   void failed(Batch batch, Supplier<? extends HoldfastException> cause) {
-    if (claim(batch)) {
+    boolean first;
+    Batch dependent;
+    lock.lock();
+    try {
+      first = claim(batch);
+      dependent = takeDependent(first ? batch.submissions() : List.of());
+    } finally {
+      lock.unlock();
+    }
+    if (first) {
       batch.fail(cause);
     }
+    dependent.failDependent();
     committed(batch);
   }
 
   /**
-   * Fails the ordinary commands of a batch that the leader rejected.
+   * Fails the commands of a rejected batch that a full disk does not accept.
    *
-   * @return the priority commands to resend, or null if the batch was not mixed and has failed
-   *     entirely
+   * @return the other commands to resend, or null if the batch has failed entirely
    */
   @Nullable Batch refuseGrowth(Batch batch, Supplier<? extends HoldfastException> cause) {
-    Batch priority = batch.only(Submission::priority);
-    Batch growing = batch.only(each -> !each.priority());
-    if (priority.size() == 0 || growing.size() == 0 || !split(batch, priority, growing)) {
+    Set<Submission> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+    var broken = new HashSet<Sender>();
+    for (Submission each : batch.submissions()) {
+      if (!each.isVital() || (each.sender().isChain() && broken.contains(each.sender()))) {
+        refused.add(each);
+        broken.add(each.sender());
+      }
+    }
+    Batch vital = batch.only(each -> !refused.contains(each));
+    Batch growing = batch.only(refused::contains);
+    Batch dependent =
+        vital.size() == 0 || growing.size() == 0 ? null : split(batch, vital, growing);
+    if (dependent == null) {
       failed(batch, cause);
       return null;
     }
     growing.fail(cause);
-    return priority;
+    dependent.failDependent();
+    return vital;
   }
 
-  /** Splits a batch, or returns false if it has already completed. */
-  private boolean split(Batch batch, Batch stays, Batch leaves) {
+  /** Splits a batch and returns what depends on {@code leaves}, or null if it has completed. */
+  private @Nullable Batch split(Batch batch, Batch stays, Batch leaves) {
     lock.lock();
     try {
-      boolean first = sealed.replace(batch, stays);
-      if (first) {
-        leave(leaves);
+      if (!sealed.replace(batch, stays)) {
+        return null;
       }
-      return first;
+      leave(leaves);
+      return takeDependent(leaves.submissions());
     } finally {
       lock.unlock();
     }
   }
 
+  /** Breaks the chains of commands that precede all queued ones, and removes the rest of them. */
+  private Batch takeDependent(List<Submission> failed) {
+    var broken = new HashSet<Sender>();
+    for (Submission each : failed) {
+      if (each.sender().isChain() && broken.add(each.sender())) {
+        each.sender().failed(false);
+      }
+    }
+    if (broken.isEmpty()) {
+      return Batch.EMPTY;
+    }
+    Batch dependent = open.takeAll(each -> broken.contains(each.sender()));
+    leave(dependent);
+    return dependent;
+  }
+
   /** Returns a definitely unwritten batch to the front of the queue and fails overdue commands. */
   void retry(Batch batch) {
     Batch next;
-    Batch overdue;
     UnavailableException blockedReason = null;
+    Runnable overdue;
     lock.lock();
     try {
       if (sealed.claim(batch)) {
@@ -263,6 +312,7 @@ final class Batcher {
           open.addFirst(batch.submissions());
         } else {
           leave(batch);
+          batch.breakChains(false);
         }
       }
       sealed.settle(batch);
@@ -274,13 +324,13 @@ final class Batcher {
     if (blockedReason != null) {
       batch.failUnwritten(blockedReason);
     }
-    refuse(overdue);
+    overdue.run();
     seal(next);
   }
 
   /** Fails overdue commands, and those that a backlog would delay too long. Call on every tick. */
   void expireOverdue() {
-    Batch overdue;
+    Runnable overdue;
     Batch late = null;
     lock.lock();
     try {
@@ -288,6 +338,7 @@ final class Batcher {
       if (gate.term() != 0 && open.fills(limits)) {
         late = open.takeLate(queueDelay, waitLimit);
         leave(late);
+        late.breakChains(true);
       }
     } finally {
       lock.unlock();
@@ -295,20 +346,21 @@ final class Batcher {
     if (late != null) {
       late.fail(QueueDelay::overloaded);
     }
-    refuse(overdue);
+    overdue.run();
   }
 
-  private Batch takeOverdue() {
+  /** Removes the overdue commands, and returns a task that fails them. */
+  private Runnable takeOverdue() {
     Batch overdue = open.takeOverdue(waitLimit);
     leave(overdue);
-    return overdue;
-  }
-
-  private static void refuse(Batch overdue) {
-    overdue.fail(
-        () ->
-            new UnavailableException(
-                "nothing was written: timed out waiting for a leader or its disk; try again"));
+    Batch dependent = takeDependent(overdue.submissions());
+    return () -> {
+      overdue.fail(
+          () ->
+              new UnavailableException(
+                  "nothing was written: timed out waiting for a leader or its disk; try again"));
+      dependent.failDependent();
+    };
   }
 
   /** Returns true for the first caller only, which must complete the batch. */
@@ -354,14 +406,11 @@ final class Batcher {
     }
   }
 
-  /**
-   * Returns the reason a write of the given priority would be rejected, ignoring leadership, or
-   * null.
-   */
-  @Nullable HoldfastException refusal(boolean priority) {
+  /** Returns the reason a write would be rejected, ignoring leadership, or null. */
+  @Nullable HoldfastException refusal(boolean vital) {
     lock.lock();
     try {
-      return gate.refusal(priority);
+      return gate.refusal(vital);
     } finally {
       lock.unlock();
     }
@@ -439,6 +488,8 @@ final class Batcher {
       waiting = takeAllOpen();
       dispatched = sealed.claimAll();
       dispatched.forEach(this::leave);
+      dispatched.forEach(batch -> batch.breakChains(false));
+      waiting.breakChains(false);
     } finally {
       lock.unlock();
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * never after a later batch from the same node, so followers can safely resend (guarantee G6). A
  * batch rejected during a leadership transfer may be proposed again.
  *
- * <p>Batches are accepted or rejected whole. On a full disk, only batches of priority commands are
+ * <p>Batches are accepted or rejected whole. On a full disk, only batches of vital commands are
  * accepted; {@link Forwarder} resends those separately.
  *
  * <p>Thread-safe. Proposing under the monitor preserves the order.
@@ -36,7 +36,7 @@ final class ForwardedWriteHandler {
   /** Returns the reason commands are currently rejected, or null. */
   @FunctionalInterface
   interface Refusals {
-    @Nullable HoldfastException of(boolean priority);
+    @Nullable HoldfastException of(boolean vital);
   }
 
   /** Proposes a batch without blocking. */
@@ -134,7 +134,7 @@ final class ForwardedWriteHandler {
   /** Returns the rejection or null, inspecting the commands only if ordinary writes are blocked. */
   private @Nullable HoldfastException refusal(List<Command> commands) {
     HoldfastException growth = refusals.of(false);
-    return growth != null && commands.stream().allMatch(Submission::isPriority)
+    return growth != null && commands.stream().allMatch(Submission::isVital)
         ? refusals.of(true)
         : growth;
   }

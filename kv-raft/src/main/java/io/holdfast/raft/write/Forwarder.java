@@ -252,17 +252,17 @@ final class Forwarder {
   }
 
   /**
-   * Handles a rejected batch. Its priority commands are resent as a new batch, because a leader
-   * with a full disk still accepts them.
+   * Handles a rejected batch. Its vital commands are resent as a new batch, because a leader with a
+   * full disk still accepts them.
    */
   private void refused(PendingBatch what, String reason) {
     if (take(what)) {
-      Batch priority =
+      Batch vital =
           batcher.refuseGrowth(
               what.batch,
               () -> new UnavailableException("the leader rejected the write: " + reason));
-      if (priority != null) {
-        send(priority);
+      if (vital != null) {
+        send(vital);
       }
     }
   }

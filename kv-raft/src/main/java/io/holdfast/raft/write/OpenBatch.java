@@ -4,13 +4,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of commands waiting to be batched. It is FIFO, except that {@linkplain
- * Submission#urgent urgent} commands pass those that do not fit into the next batch. Guarded by the
- * {@link Batcher}.
+ * Submission#priority priority} commands pass those that do not fit into the next batch. They never
+ * pass a write of their own client to the same key (guarantee G51). Guarded by the {@link Batcher}.
  */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();
@@ -36,7 +38,7 @@ final class OpenBatch {
 
   private void count(Submission submission, int sign) {
     waitingBytes += sign * submission.bytes();
-    if (submission.urgent()) {
+    if (submission.priority()) {
       urgent += sign;
       urgentBytes += sign * submission.bytes();
     }
@@ -62,7 +64,7 @@ final class OpenBatch {
       Submission newest = waiting.removeLast();
       bytesAhead -= newest.bytes();
       long ahead = delay.batchesAhead(newest, waiting.size(), bytesAhead);
-      if (newest.priority()) {
+      if (newest.isReserved()) {
         kept.addFirst(newest);
       } else if (delay.isLate(ahead, waitLimit.waitedNanos(newest.deadline()))) {
         taken.add(newest);
@@ -73,6 +75,13 @@ final class OpenBatch {
     }
     waiting.addAll(kept);
     Collections.reverse(taken);
+    return removed(0, taken);
+  }
+
+  /** Removes and returns the submissions that match. */
+  Batch takeAll(Predicate<Submission> which) {
+    List<Submission> taken = waiting.stream().filter(which).toList();
+    waiting.removeIf(which);
     return removed(0, taken);
   }
 
@@ -102,22 +111,29 @@ final class OpenBatch {
   }
 
   /**
-   * Removes a batch within the count and size limits, plus the trailing command if any. Urgent
-   * commands get their room first, but the batch is in order of arrival.
+   * Removes a batch within the count and size limits, plus the trailing command if any. Up to half
+   * of the room is kept for priority commands, and the batch is in order of arrival.
    */
   Batch take(long term, int atMost, long enoughBytes) {
     var taken = new ArrayList<Submission>(Math.min(waiting.size(), atMost) + 1);
-    var passed = new ArrayDeque<Submission>(0);
-    var forUrgent = new Room(Math.min(urgent, atMost), enoughBytes);
-    var forOthers = new Room(atMost - urgent, enoughBytes - urgentBytes);
-    while (!waiting.isEmpty() && (forUrgent.isLeft() || forOthers.isLeft())) {
+    var kept = new Room(Math.min(urgent, atMost / 2), Math.min(urgentBytes, enoughBytes / 2));
+    var rest = new Room(atMost - kept.commands, enoughBytes - kept.bytes);
+    while (!waiting.isEmpty() && rest.isLeft()) {
       Submission submission = waiting.remove();
-      Room room = submission.urgent() ? forUrgent : forOthers;
-      if (room.isLeft()) {
-        room.use(submission);
+      (submission.priority() && kept.isLeft() ? kept : rest).use(submission);
+      taken.add(submission);
+    }
+    var passed = new ArrayDeque<Submission>(0);
+    var passedKeys = new HashSet<Submission.Target>();
+    while (!waiting.isEmpty() && kept.isLeft()) {
+      Submission submission = waiting.remove();
+      List<Submission.Target> keys = submission.lockKeys();
+      if (submission.priority() && Collections.disjoint(passedKeys, keys)) {
+        kept.use(submission);
         taken.add(submission);
       } else {
         passed.push(submission);
+        passedKeys.addAll(keys);
       }
     }
     passed.forEach(waiting::addFirst);

@@ -24,14 +24,14 @@ final class WriteGate {
   }
 
   /** Returns the reason to reject a command, ignoring load and leadership, or null. */
-  @Nullable HoldfastException refusal(boolean priority) {
+  @Nullable HoldfastException refusal(boolean vital) {
     if (end != null) {
       return new StoreClosedException("nothing was written: " + end.getMessage(), end);
     }
     if (pause != null) {
       return new UnavailableException("nothing was written: " + pause.getMessage(), pause);
     }
-    if (!priority && !hasSpace.getAsBoolean()) {
+    if (!vital && !hasSpace.getAsBoolean()) {
       return new UnavailableException(
           "nothing was written: the disk has no space for the log to grow; free some "
               + "space. Deletes, releases and renewals still work");

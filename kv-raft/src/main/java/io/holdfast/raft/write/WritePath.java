@@ -5,6 +5,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Origin;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
@@ -84,7 +85,12 @@ public final class WritePath {
 
   /** Queues a command whose encoded size is known. */
   public CompletableFuture<Outcome> submit(Command command, long bytes) {
-    return batcher.submit(command, bytes);
+    return submit(command, bytes, Sender.LOCAL);
+  }
+
+  /** Queues a command of {@code sender} whose encoded size is known. */
+  public CompletableFuture<Outcome> submit(Command command, long bytes, Sender sender) {
+    return batcher.submit(command, bytes, sender);
   }
 
   /**

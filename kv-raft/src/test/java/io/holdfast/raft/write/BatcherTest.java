@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
@@ -18,6 +19,7 @@ import io.holdfast.kv.Ttl;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.raft.SteppedScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,9 +113,17 @@ class BatcherTest {
 
     assertInstanceOf(OverloadedException.class, failure(batcher.submit(put("e"))));
 
-    assertFalse(batcher.submit(renewal("lease")).isDone());
-    assertFalse(batcher.submit(Command.Write.of("bucket", Operation.Delete.of("lock"))).isDone());
-    assertInstanceOf(OverloadedException.class, failure(batcher.submit(renewal("other"))));
+    assertInstanceOf(
+        OverloadedException.class,
+        failure(batcher.submit(Command.Write.of("bucket", Operation.Delete.of("a")))));
+    assertFalse(batcher.submit(renewal("own")).isDone());
+    assertInstanceOf(
+        OverloadedException.class,
+        failure(batcher.submit(renewal("second"))),
+        "a client gets half");
+    assertFalse(batcher.submit(renewal("other"), 100, Sender.client()).isDone());
+    assertInstanceOf(
+        OverloadedException.class, failure(batcher.submit(renewal("third"), 100, Sender.client())));
   }
 
   @Test
@@ -300,9 +310,40 @@ class BatcherTest {
     Batch vital = batcher.refuseGrowth(sealed.get(1), () -> new UnavailableException("no room"));
     submit("c");
 
-    assertEquals(List.of(List.of("a"), List.of("b", "lease")), keys());
+    assertEquals(List.of(List.of("a"), List.of("b", "lease.lease")), keys());
     batcher.committed(Objects.requireNonNull(vital));
     assertEquals(List.of("c"), keys().get(2));
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldFailTheRestOfAChainWhenOneOfItsWritesFails() {
+    Sender chain = Sender.client().newChain();
+    batcher.lead(1);
+    batcher.submit(put("a"), 100, chain);
+    var queued = batcher.submit(put("b"), 100, chain);
+    batcher.submit(put("other"));
+
+    batcher.failed(sealed.get(0), () -> new IndeterminateException("stepped down"));
+
+    assertInstanceOf(UnavailableException.class, failure(queued));
+    assertInstanceOf(UnavailableException.class, failure(batcher.submit(put("c"), 100, chain)));
+    assertEquals(List.of(List.of("a"), List.of("other")), keys());
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldNotResendADeleteWhoseChainAFullDiskHasBroken() {
+    Sender chain = Sender.client().newChain();
+    batcher.submit(put("a"), 100, chain);
+    var delete = batcher.submit(Command.Write.of("bucket", Operation.Delete.of("a")), 100, chain);
+    batcher.submit(renewal("own"));
+    batcher.lead(1);
+
+    Batch vital = batcher.refuseGrowth(sealed.get(0), () -> new UnavailableException("no room"));
+
+    assertEquals(List.of(renewal("own")), Objects.requireNonNull(vital).commands());
+    assertInstanceOf(UnavailableException.class, failure(delete));
   }
 
   @Test
@@ -369,8 +410,15 @@ class BatcherTest {
   }
 
   private static Command renewal(String key) {
-    var put = Operation.Put.of(key, Bytes.EMPTY).withTtl(Ttl.of(Duration.ofSeconds(10)));
-    return Command.Write.of("bucket", put, new Condition.KeyAt(key, 1));
+    var put =
+        new Operation.Put(
+            "lease." + key,
+            Bytes.EMPTY,
+            Headers.of("Lease-Renewal", "1"),
+            Ttl.of(Duration.ofSeconds(10)),
+            null,
+            Operation.Rollup.NONE);
+    return Command.Write.of("bucket", put, new Condition.KeyAt(put.key(), 1));
   }
 
   private List<List<String>> keys() {

@@ -38,7 +38,7 @@ class SubmissionTest {
   }
 
   @Test
-  void shouldNotGivePriorityToLargeCommands() {
+  void shouldNotAcceptLargeCommandsOnAFullDisk() {
     Bytes large = Bytes.wrap(new byte[Submission.MAX_VITAL_BYTES]);
 
     assertTrue(isVital(renewal(Bytes.EMPTY)));
@@ -54,6 +54,6 @@ class SubmissionTest {
   }
 
   private static boolean isVital(Operation operation) {
-    return Submission.isPriority(Command.Write.of("bucket", operation, AT_ONE));
+    return Submission.isVital(Command.Write.of("bucket", operation, AT_ONE));
   }
 }

@@ -7,11 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.Ttl;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.CommandSize;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.Sender;
 import io.holdfast.raft.SteppedScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +44,11 @@ class WriteBacklogTest {
     @Nullable Throwable failure;
 
     Write(Command command) {
-      answer = batcher.submit(command);
+      this(command, Sender.LOCAL);
+    }
+
+    Write(Command command, Sender sender) {
+      answer = batcher.submit(command, CommandSize.of(command), sender);
       var unused =
           answer.whenComplete(
               (outcome, failed) -> {
@@ -78,8 +86,7 @@ class WriteBacklogTest {
   void shouldCommitLeaseRenewalsAndLockReleasesAheadOfTheBacklog() {
     burst(12);
     var renewal = new Write(renewal(Bytes.EMPTY));
-    var release =
-        new Write(Command.Write.of("b", Operation.Delete.of("k"), new Condition.KeyAt("k", 1)));
+    var release = new Write(release());
 
     run(commitTime.multipliedBy(2));
 
@@ -99,25 +106,30 @@ class WriteBacklogTest {
   }
 
   @Test
-  void shouldNotLetAnUnconditionalDeleteOvertakeAPut() {
+  @Tag("G51")
+  void shouldLetAReleaseOvertakeOtherClientsButNotItsOwnWriteToTheSameKey() {
     commitTime = TICK;
-    Write lastPut = burst(9).get(8);
-    var delete = new Write(Command.Write.of("b", Operation.Delete.of("document")));
-
+    burst(9);
+    var value = new Write(Command.Write.of("b", Operation.Put.of("lock.a", Bytes.EMPTY)));
+    var own = new Write(release());
+    var other = new Write(release(), Sender.client());
     run(Duration.ofSeconds(1));
 
-    assertTrue(delete.succeeded());
-    assertTrue(delete.took.compareTo(lastPut.took) >= 0);
+    assertTrue(own.succeeded() && other.succeeded());
+    assertTrue(own.took.compareTo(value.took) >= 0);
+    assertTrue(other.took.compareTo(value.took) < 0);
   }
 
-  @Test
-  void shouldNotDelayARenewalBehindLargeValuesThatLookLikeRenewals() {
-    for (int i = 0; i < 200; i++) {
-      var unused = new Write(renewal(Bytes.wrap(new byte[60_000])));
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60_000})
+  void shouldNotDelayARenewalBehindAnotherClientsFloodOfRenewals(int bytes) {
+    Sender greedy = Sender.client();
+    Command flood = renewal(Bytes.wrap(new byte[bytes]));
+    for (int i = 0; i < 20_000; i++) {
+      var unused = new Write(flood, greedy);
     }
     var renewal = new Write(renewal(Bytes.EMPTY));
-
-    run(commitTime.multipliedBy(2));
+    run(commitTime.multipliedBy(3));
 
     assertTrue(renewal.succeeded());
   }
@@ -222,7 +234,13 @@ class WriteBacklogTest {
   }
 
   private static Command renewal(Bytes value) {
-    var put = Operation.Put.of("lease", value).withTtl(Ttl.of(Duration.ofSeconds(10)));
-    return Command.Write.of("b", put, new Condition.KeyAt("lease", 1));
+    var options =
+        WriteOptions.DEFAULT.ttl(Duration.ofSeconds(10)).headers(Headers.of("Lease-Renewal", "1"));
+    return Command.Write.of("b", options.put("lease.1", value), new Condition.KeyAt("lease.1", 1));
+  }
+
+  private static Command release() {
+    var handOver = new Operation.HandOver("lock.a", "queue.a.", Headers.NONE, Ttl.NONE, Ttl.NONE);
+    return Command.Write.of("b", handOver, new Condition.KeyAt("lock.a", 1));
   }
 }

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Writes from one connection are applied in publish order. Thread-safe.
  */
 public final class PublishService implements RequestService {
+  private static final String AFTER = "Holdfast-After";
+
   private final LocalStore store;
   private final AtomicBatches batches;
   private final BulkWrites bulk;
@@ -64,7 +66,10 @@ public final class PublishService implements RequestService {
     }
     if (request.headers().isEmpty()) {
       submit(
-          name, Command.Write.of(name.bucket(), Operation.Put.of(key, request.payload())), reply);
+          name,
+          Command.Write.of(name.bucket(), Operation.Put.of(key, request.payload())),
+          -1,
+          reply);
       return;
     }
     try {
@@ -79,7 +84,7 @@ public final class PublishService implements RequestService {
           bulk.purge(name, key, request, reply);
         } else {
           WriteAudit.record(store, write, request.client());
-          submit(name, write, reply);
+          submit(name, write, after(headers), reply);
         }
       }
     } catch (ApiError e) {
@@ -93,8 +98,19 @@ public final class PublishService implements RequestService {
     return new StagedBatches.Staged(() -> write(name, key, headers, request), key.length() + bytes);
   }
 
-  private void submit(StreamName name, Command.Write write, Reply reply) {
-    CompletionStage<Outcome> submitted = reply.trackWrite(store.submit(write));
+  private static long after(PublishHeaders headers) {
+    String text = headers.get(AFTER);
+    return text == null
+        ? -1
+        : PublishHeaders.number(text)
+            .orElseThrow(
+                () ->
+                    ApiError.malformedExtension(AFTER + " '" + text + "' is not a request number"));
+  }
+
+  private void submit(StreamName name, Command.Write write, long after, Reply reply) {
+    CompletionStage<Outcome> submitted =
+        reply.trackWrite(store.submit(write, reply.sender(write.id(), after)));
     submitted.whenComplete(
         (outcome, failure) -> {
           if (failure != null) {

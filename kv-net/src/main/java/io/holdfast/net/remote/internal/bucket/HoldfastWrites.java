@@ -11,7 +11,6 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.MessageId;
-import io.holdfast.kv.command.VitalCommands;
 import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.ExtensionSubject.Verb;
 import io.holdfast.net.extension.RequestNumber;
@@ -30,8 +29,10 @@ import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import io.holdfast.net.remote.internal.request.WireErrors;
 import io.holdfast.net.remote.internal.request.WireErrors.Target;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,9 @@ public final class HoldfastWrites implements Writes {
   private static final int LARGE_VALUE_BYTES = 32 * 1024;
 
   private static final int MAX_RESENT_BYTES = 4096;
+
+  /** The most that naming its predecessor adds to a transaction. */
+  private static final int LINK_BYTES = 28;
 
   private final CallSender requester;
   private final Transport transport;
@@ -151,10 +155,7 @@ public final class HoldfastWrites implements Writes {
       List<Condition> conditions,
       int bytes,
       Call.Attempt message) {
-    Lane lane =
-        VitalCommands.mayOvertake(operations, conditions)
-            ? Lane.of(operations, conditions)
-            : Lane.NORMAL;
+    Lane lane = Lane.of(operations, conditions);
     Effect effect = bytes <= MAX_RESENT_BYTES ? Effect.IDEMPOTENT : Effect.ALWAYS_ANSWERED;
     return new Call(description, lane, effect, message).writing(bytes);
   }
@@ -172,7 +173,7 @@ public final class HoldfastWrites implements Writes {
    * Encodes each attempt of a transaction. The first is encoded early so that its size can be
    * checked.
    */
-  private static final class Messages implements Call.Attempt {
+  private static final class Messages implements Call.Link {
     private final String subject;
     private final Transaction transaction;
     private final MessageId.Request number;
@@ -187,14 +188,27 @@ public final class HoldfastWrites implements Writes {
     }
 
     int length() {
-      return first == null ? 0 : first.length();
+      return first == null ? 0 : first.length() + LINK_BYTES;
     }
 
     @Override
-    public Outgoing message(long millisLeft) {
+    public long number() {
+      return number.sequence();
+    }
+
+    @Override
+    public Outgoing message(long millisLeft, long after) {
       Bytes body = first == null ? body(millisLeft) : first;
       first = null;
-      return new Outgoing(subject, body);
+      return new Outgoing(subject, after < 0 ? body : linked(body, after));
+    }
+
+    /** Adds a last field to the JSON object, which is cheaper than encoding it again. */
+    private static Bytes linked(Bytes body, long after) {
+      byte[] field = (",\"after\":" + after + "}").getBytes(StandardCharsets.US_ASCII);
+      byte[] all = Arrays.copyOf(body.toArray(), body.length() - 1 + field.length);
+      System.arraycopy(field, 0, all, body.length() - 1, field.length);
+      return Bytes.wrap(all);
     }
 
     private Bytes body(long timeout) {
@@ -251,18 +265,25 @@ public final class HoldfastWrites implements Writes {
             List.of(put),
             expectation == null ? List.of() : List.of(expectation),
             put.value().length(),
-            left -> timed(bucket, put, headers, left));
+            new Publish(
+                StreamJson.keyPrefix(bucket) + put.key(), headers, put.value(), number.sequence()));
     return requester
         .send(call.changing(bucket, List.of(put)))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenApply(reply -> acknowledged(reply, target));
   }
 
-  private static Outgoing timed(
-      String bucket, Operation.Put put, List<String> headers, long millisLeft) {
-    var all = new ArrayList<>(headers);
-    all.addAll(List.of("Holdfast-Timeout", Long.toString(millisLeft)));
-    return new Outgoing(StreamJson.keyPrefix(bucket) + put.key(), all, put.value());
+  private record Publish(String subject, List<String> headers, Bytes value, long number)
+      implements Call.Link {
+    @Override
+    public Outgoing message(long millisLeft, long after) {
+      var all = new ArrayList<>(headers);
+      all.addAll(List.of("Holdfast-Timeout", Long.toString(millisLeft)));
+      if (after >= 0) {
+        all.addAll(List.of("Holdfast-After", Long.toString(after)));
+      }
+      return new Outgoing(subject, all, value);
+    }
   }
 
   /** Returns the revision from a publish acknowledgement, or throws its error. */

@@ -11,7 +11,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.MessageId;
-import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.LockWrites;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
 import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
@@ -141,7 +141,9 @@ public final class PlainWrites implements Writes {
     var target = new Target(bucket, operation.key(), Math.max(0, expected), null);
     List<Condition> conditions =
         expected > 0 ? List.of(new Condition.KeyAt(operation.key(), expected)) : List.of();
-    Lane lane = renewsALock(operation) ? Lane.RESERVED : Lane.of(List.of(operation), conditions);
+    boolean renews = LockWrites.renews(operation);
+    Lane lane =
+        renews || LockWrites.releasesPlainLock(operation, conditions) ? Lane.RESERVED : Lane.NORMAL;
     var call =
         new Call(
             () -> "write " + target,
@@ -151,7 +153,7 @@ public final class PlainWrites implements Writes {
             () -> streams.bucketState(bucket, Lane.RESERVED));
     return requester
         // The TTL of such a lease is the bucket's, which is not known here.
-        .send(call.writing(value.length()).renewing(renewsALock(operation) ? Duration.ZERO : null))
+        .send(call.writing(value.length()).renewing(renews ? Duration.ZERO : null))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenCompose(
             reply -> {
@@ -162,14 +164,6 @@ public final class PlainWrites implements Writes {
                   ? resolve(target, id)
                   : CompletableFuture.completedFuture(HoldfastWrites.acknowledged(reply, target));
             });
-  }
-
-  /**
-   * Returns whether the write renews a held lock (guarantee G35). Without per-key TTLs, only the
-   * header defined in {@code docs/contributing/lock-protocol.md} identifies a renewal.
-   */
-  private static boolean renewsALock(Operation operation) {
-    return LockLayout.isRenewal(operation.headers());
   }
 
   /** Determines whether a retry failed its condition because an earlier attempt succeeded. */

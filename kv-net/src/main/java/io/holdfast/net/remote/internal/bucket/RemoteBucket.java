@@ -165,8 +165,7 @@ public final class RemoteBucket implements Bucket {
   @Override
   public CompletionStage<Transaction.Result> commitAsync(Transaction transaction) {
     ApplicationHeaders.check(CommandRules.check(transaction));
-    return ApiFutures.of(
-        watches.positioned().thenCompose(done -> writes.commit(name, transaction)));
+    return ApiFutures.of(watches.whenPositioned(() -> writes.commit(name, transaction)));
   }
 
   @Override
@@ -184,15 +183,10 @@ public final class RemoteBucket implements Bucket {
     return new Condition.KeyAt(key, expectedRevision);
   }
 
-  /**
-   * Delays the write until earlier updates-only watches know their start revision, so that they see
-   * it.
-   */
   private CompletionStage<Long> write(Operation operation, @Nullable Condition expectation) {
     ApplicationHeaders.check(CommandRules.check(operation));
-    CompletionStage<Void> positioned = watches.positioned();
-    return ApiFutures.of(
-        positioned.thenCompose(done -> writes.write(name, operation, expectation)));
+
+    return ApiFutures.of(watches.whenPositioned(() -> writes.write(name, operation, expectation)));
   }
 
   private static List<String> checked(String[] filters) {

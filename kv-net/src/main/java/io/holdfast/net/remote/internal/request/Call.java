@@ -2,7 +2,7 @@ package io.holdfast.net.remote.internal.request;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Operation;
-import io.holdfast.kv.command.VitalCommands;
+import io.holdfast.kv.internal.LockWrites;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -76,20 +76,22 @@ public record Call(
   public enum Lane {
     /** Subject to the circuit breaker and the in-flight limit. */
     NORMAL,
+    /** Like {@link #NORMAL}, for a lock client's own records, whose order that client keeps. */
+    LOCKS,
     /**
      * Exempt from both, for lease renewals, lock releases and watch maintenance (guarantee G35).
      */
     RESERVED;
 
     /**
-     * Selects the reserved lane for writes that renew or release a known revision. Unconditional
-     * deletes are excluded, because that lane is unbounded.
+     * Selects the lane of a write. The reserved lane is unbounded, so it excludes the unconditional
+     * deletes with which any number of waiters can leave.
      */
     public static Lane of(List<Operation> operations, List<Condition> conditions) {
-      return conditions.stream().anyMatch(Condition.KeyAt.class::isInstance)
-              && VitalCommands.include(operations, conditions)
-          ? RESERVED
-          : NORMAL;
+      if (!conditions.isEmpty() && LockWrites.hasPriority(operations)) {
+        return RESERVED;
+      }
+      return LockWrites.isOfProtocol(operations) ? LOCKS : NORMAL;
     }
   }
 
@@ -116,6 +118,23 @@ public record Call(
   public interface Attempt {
     /** Returns the message, given the time until the call's deadline (at least 1 ms). */
     Transport.Outgoing message(long millisLeft);
+  }
+
+  /** The message of a write that can be part of a chain; see {@link WriteOrder}. */
+  public interface Link extends Attempt {
+    /** Returns the request number. */
+    long number();
+
+    /**
+     * Returns the message that follows request {@code after}, starts a chain if that is 0, or is
+     * outside any chain if it is -1.
+     */
+    Transport.Outgoing message(long millisLeft, long after);
+
+    @Override
+    default Transport.Outgoing message(long millisLeft) {
+      return message(millisLeft, -1);
+    }
   }
 
   /** Checks whether the target of a request exists. */

@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller's thread makes the first attempt and touches no state after sending it. From then
  * on, state is confined to the mailbox, except for the future, the subject and the wake-up time.
- * All attempts are equivalent, so a reply to any of them can complete the call.
+ * All attempts are equivalent, so a reply to any of them can complete the call. A write that has a
+ * {@link WriteOrder} runs entirely in that order's mailbox, and is sent when the order says so.
  */
 final class PendingCall implements Overdue.Renewal {
   /** How long a write can take that an overloaded server has accepted. */
   private static final long BUSY_WRITE_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** Lets the replies to one batch arrive before a late write of that batch is sent again. */
+  private static final long SAME_BATCH_NANOS = Duration.ofMillis(50).toNanos();
 
   private final Call call;
   private final Transport transport;
@@ -40,13 +44,20 @@ final class PendingCall implements Overdue.Renewal {
   private final long deadlineNanos;
   private final long attemptNanos;
   private final IntervalFunction backoff;
-  private final Mailbox mailbox;
+  private final Executor mailbox;
+  private final @Nullable WriteOrder order;
   private final CompletableFuture<Reply> outcome = new CompletableFuture<>();
 
   private int attempts;
 
   /** The number of attempts that may have taken effect. */
   private int undecided;
+
+  /** The attempt in the current chain. The failure of another one causes no retry. */
+  private int chained;
+
+  /** Whether the next attempt waits for the earlier writes to finish. */
+  private boolean held;
 
   private boolean backingOff;
   private boolean existenceChecked;
@@ -61,7 +72,8 @@ final class PendingCall implements Overdue.Renewal {
    * Prepares a call without sending it.
    *
    * @param deadlineNanos the call's deadline on {@code clock}
-   * @param executor runs the mailbox and therefore the future's callbacks
+   * @param executor runs the mailbox and therefore the future's callbacks, unless there is an order
+   * @param order the order of a write whose message is a {@link Call.Link}, or null
    */
   PendingCall(
       Call call,
@@ -71,7 +83,8 @@ final class PendingCall implements Overdue.Renewal {
       long deadlineNanos,
       Duration attemptTimeout,
       IntervalFunction backoff,
-      Executor executor) {
+      Executor executor,
+      @Nullable WriteOrder order) {
     this.call = call;
     this.transport = transport;
     this.clock = clock;
@@ -80,7 +93,9 @@ final class PendingCall implements Overdue.Renewal {
     this.deadlineNanos = deadlineNanos;
     this.attemptNanos = attemptTimeout.toNanos();
     this.backoff = backoff;
-    this.mailbox = new Mailbox(executor);
+    this.mailbox = order == null ? new Mailbox(executor) : order;
+    this.order = order;
+    this.dueNanos = deadlineNanos;
   }
 
   /** Returns the result, which is completed in the mailbox. */
@@ -147,7 +162,11 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   private Transport.Outgoing nextMessage() {
-    return call.message().message(Math.max(1, left() / 1_000_000));
+    return call.message().message(millisLeft());
+  }
+
+  private long millisLeft() {
+    return Math.max(1, left() / 1_000_000);
   }
 
   boolean uses(String publishSubject) {
@@ -171,7 +190,15 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Sends the first attempt on the calling thread to save a thread switch. Call once, first. */
   void start() {
-    attempt();
+    WriteOrder queue = order;
+    if (queue == null) {
+      attempt();
+    } else {
+      queue.execute(() -> queue.add(this));
+      // Queued, because a write can also finish while the order is sending.
+      var unused =
+          outcome.whenComplete((reply, failure) -> queue.execute(() -> queue.remove(this)));
+    }
   }
 
   /**
@@ -181,7 +208,7 @@ final class PendingCall implements Overdue.Renewal {
   void retryAfterReconnect() {
     mailbox.execute(
         () -> {
-          if (!outcome.isDone() && (backingOff || canRetry())) {
+          if (order == null && !outcome.isDone() && (backingOff || canRetry())) {
             attempt();
           }
         });
@@ -203,39 +230,91 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   private void attempt() {
-    long left = left();
-    if (left <= 0) {
-      var timeout = Duration.ofMillis(Math.round((deadlineNanos - startedNanos) / 1e6));
-      finish(unanswered("no answer within " + DurationText.display(timeout)));
+    if (giveUp()) {
       return;
     }
-    if (superseded && undecided == 0 && lastError != null && WireErrors.isOverload(lastError)) {
+    if (order != null && !order.isOldest(this)) {
+      held = true;
+      dueIn(left());
+    } else if (order != null && backingOff) {
+      order.restart();
+    } else if (transport.connected()) {
+      send(nextMessage());
+    } else {
+      scheduleRetry();
+    }
+  }
+
+  /** Fails the call if it must not be sent again. Returns whether it has finished. */
+  private boolean giveUp() {
+    if (outcome.isDone()) {
+      return true;
+    }
+    if (left() <= 0) {
+      var timeout = Duration.ofMillis(Math.round((deadlineNanos - startedNanos) / 1e6));
+      finish(unanswered("no answer within " + DurationText.display(timeout)));
+    } else if (superseded && attempts > 0 && isRefusedForOverload()) {
       finish(unanswered("refused, and not sent again after a later write to its key"));
-      return;
+    } else if (order != null && isTooLateToQueue(clock.nanos())) {
+      finish(unanswered("refused"));
+    }
+    return outcome.isDone();
+  }
+
+  /** Sends this write as the successor of a request. Returns the number that now ends the chain. */
+  long sendAfter(long previous) {
+    if (giveUp()) {
+      return previous;
     }
     if (!transport.connected()) {
       scheduleRetry();
-      return;
+      return previous;
     }
+    var link = (Call.Link) call.message();
+    chained = attempts + 1;
+    send(link.message(millisLeft(), previous));
+    return link.number();
+  }
+
+  /** Waits for the next chain, because an earlier write failed with {@code cause}, if not null. */
+  void hold(@Nullable WireError cause) {
+    lastError = cause == null ? lastError : cause;
+    backingOff = true;
+    held = true;
+    dueIn(left());
+  }
+
+  /** Called when all earlier writes have finished. */
+  void becameOldest() {
+    if (held && backingOff) {
+      attempt();
+    } else if (held) {
+      dueIn(Math.min(left(), SAME_BATCH_NANOS));
+    }
+  }
+
+  private void send(Transport.Outgoing message) {
     backingOff = false;
-    var message = nextMessage();
+    held = false;
     subject = message.subject();
     sentNanos = clock.nanos();
-    attempts++;
+    int attempt = ++attempts;
     undecided++;
-    dueIn(call.effect() == Call.Effect.ALWAYS_ANSWERED ? left : Math.min(left, attemptNanos));
+    dueIn(call.effect() == Call.Effect.ALWAYS_ANSWERED ? left() : Math.min(left(), attemptNanos));
     transport
         .request(message)
         .whenComplete(
-            (answer, failure) -> mailbox.execute(() -> onAttemptComplete(answer, failure)));
+            (answer, failure) ->
+                mailbox.execute(() -> onAttemptComplete(attempt, answer, failure)));
   }
 
-  private void onAttemptComplete(Transport.@Nullable Incoming answer, @Nullable Throwable failure) {
+  private void onAttemptComplete(
+      int attempt, Transport.@Nullable Incoming answer, @Nullable Throwable failure) {
     if (outcome.isDone()) {
       return;
     }
     if (answer != null) {
-      onReply(answer);
+      onReply(attempt, answer);
       return;
     }
     if (failure instanceof HoldfastException refused) {
@@ -246,11 +325,11 @@ final class PendingCall implements Overdue.Renewal {
       undecided--;
     }
     if (canRetry()) {
-      scheduleRetry();
+      retry(attempt);
     }
   }
 
-  private void onReply(Transport.Incoming answer) {
+  private void onReply(int attempt, Transport.Incoming answer) {
     Reply reply;
     try {
       reply = Reply.of(answer, undecided);
@@ -259,18 +338,18 @@ final class PendingCall implements Overdue.Renewal {
       return;
     }
     if (reply.isNoResponders() && retriesNoResponders()) {
-      refused(WireErrors.NO_RESPONDERS);
+      refused(attempt, WireErrors.NO_RESPONDERS);
       checkExistence();
       return;
     }
     if (reply.error().isPresent()) {
       WireError error = reply.error().get();
       if (WireErrors.isRetryable(error)) {
-        refused(error);
+        refused(attempt, error);
         return;
       }
       if (WireErrors.isIndeterminate(error) && canRetry()) {
-        scheduleRetry();
+        retry(attempt);
         return;
       }
     }
@@ -278,22 +357,32 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   /** Schedules a retry of an attempt that the server rejected without effect. */
-  private void refused(WireError error) {
+  private void refused(int attempt, WireError error) {
     undecided--;
     lastError = error;
-    scheduleRetry();
-    if (WireErrors.isOverload(error) && isTooLateToQueue()) {
+    retry(attempt);
+    if (isTooLateToQueue(dueNanos)) {
       finish(unanswered("refused"));
     }
   }
 
-  /** An ordinary write that entered a busy server's queue now could time out in it, undecided. */
-  private boolean isTooLateToQueue() {
+  private void retry(int failedAttempt) {
+    if (order == null || failedAttempt == chained) {
+      scheduleRetry();
+    }
+  }
+
+  private boolean isRefusedForOverload() {
+    return undecided == 0 && lastError != null && WireErrors.isOverload(lastError);
+  }
+
+  /** An ordinary write that entered a busy server's queue then could time out in it, undecided. */
+  private boolean isTooLateToQueue(long thenNanos) {
     long needed = Math.min((deadlineNanos - startedNanos) / 2, BUSY_WRITE_NANOS);
-    return call.lane() == Call.Lane.NORMAL
+    return isRefusedForOverload()
+        && call.lane() != Call.Lane.RESERVED
         && call.writeBytes() >= 0
-        && undecided == 0
-        && deadlineNanos - dueNanos < needed;
+        && deadlineNanos - thenNanos < needed;
   }
 
   /**
@@ -331,6 +420,10 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   private void scheduleRetry() {
+    if (order != null) {
+      order.interrupt(lastError);
+    }
+    held = false;
     backingOff = true;
     long pauseMillis = backoff.apply(++retries);
     dueIn(Math.min(Math.max(1, left()), pauseMillis * 1_000_000));

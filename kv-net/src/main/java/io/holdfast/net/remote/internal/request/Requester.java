@@ -73,9 +73,10 @@ public final class Requester implements CallSender, Transport.Listener {
   private final RemoteListener events;
   private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
 
-  /** The application's newest unfinished write to each key. */
+  /** The application's newest unfinished write to each key. Older servers ignore chains. */
   private final Map<String, PendingCall> lastWrites = new ConcurrentHashMap<>();
 
+  private final WriteOrder order;
   private final Share ordinary;
 
   /** Separate, so that an application that saturates the connection can still use its locks. */
@@ -97,6 +98,7 @@ public final class Requester implements CallSender, Transport.Listener {
     this.transport = transport;
     this.scheduler = scheduler;
     this.callbacks = new CallbackExecutor(scheduler);
+    this.order = new WriteOrder(callbacks);
     this.ordinary = new Share(callbacks);
     this.timeout = options.requestTimeout();
     this.attemptTimeout = options.attemptTimeout();
@@ -160,6 +162,7 @@ public final class Requester implements CallSender, Transport.Listener {
     if (lease != null && !lease.isZero()) {
       failoverLimit.renewing(lease);
     }
+    boolean ordered = isOrdered(call);
     var pending =
         new PendingCall(
             call,
@@ -169,10 +172,10 @@ public final class Requester implements CallSender, Transport.Listener {
             deadline,
             attemptTimeout,
             backoff,
-            share.executor);
+            share.executor,
+            ordered ? order : null);
     share.inFlight.incrementAndGet();
-    // Recipes write conditionally, so their order does not matter.
-    List<String> keys = share.equals(ordinary) ? call.keys() : List.of();
+    List<String> keys = ordered ? call.keys() : List.of();
     for (String key : keys) {
       PendingCall earlier = lastWrites.put(key, pending);
       if (earlier != null && !earlier.equals(pending)) {
@@ -194,21 +197,20 @@ public final class Requester implements CallSender, Transport.Listener {
             }
             events.ended(call, took, pending.attempts(), failure);
           } finally {
-            if (failure == null) {
-              result.complete(reply);
-            } else {
-              result.completeExceptionally(failure);
-            }
+            // The application's callbacks may block, so they leave the order's mailbox.
+            Executor completer = ordered ? share.executor : Runnable::run;
+            completer.execute(() -> complete(result, reply, failure));
           }
         });
-    if (reserved || call.writeBytes() < 0) {
+    if ((reserved && !ordered) || call.writeBytes() < 0) {
       start(pending);
     } else {
       var permit =
-          share.writes.submit(
-              this,
-              Math.max(MIN_WRITE_BYTES, call.writeBytes()),
-              turn -> startWrite(pending, started));
+          (ordered ? ordinary : share)
+              .writes.submit(
+                  this,
+                  Math.max(MIN_WRITE_BYTES, call.writeBytes()),
+                  turn -> startWrite(pending, started));
       outcome.whenComplete(
           (reply, failure) -> {
             if (failure == null) {
@@ -218,6 +220,22 @@ public final class Requester implements CallSender, Transport.Listener {
           });
     }
     return result;
+  }
+
+  /** A lock client's write joins the order only behind an unfinished write to the same key. */
+  private boolean isOrdered(Call call) {
+    return call.message() instanceof Call.Link
+        && (call.lane() == Call.Lane.NORMAL
+            || (!lastWrites.isEmpty() && call.keys().stream().anyMatch(lastWrites::containsKey)));
+  }
+
+  private static void complete(
+      CompletableFuture<Reply> result, Reply reply, @Nullable Throwable failure) {
+    if (failure == null) {
+      result.complete(reply);
+    } else {
+      result.completeExceptionally(failure);
+    }
   }
 
   /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
@@ -334,7 +352,11 @@ public final class Requester implements CallSender, Transport.Listener {
   @Override
   public void reconnected() {
     events.reconnected();
-    callbacks.execute(() -> pendingCalls.forEach(PendingCall::retryAfterReconnect));
+    callbacks.execute(
+        () -> {
+          pendingCalls.forEach(PendingCall::retryAfterReconnect);
+          order.execute(order::restart);
+        });
   }
 
   @Override

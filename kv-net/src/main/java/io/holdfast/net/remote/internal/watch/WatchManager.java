@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Owns the watches of one store and their shared dependencies. Thread-safe. No watch outlives the
@@ -86,11 +87,20 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
   }
 
   /**
-   * Returns a stage that completes when all earlier updates-only watches have looked up their start
-   * revision or failed to.
+   * Starts a write once all earlier updates-only watches have looked up their start revision or
+   * failed to, so that they see it. Writes that have to wait start in their order.
    */
-  public CompletionStage<Void> positioned() {
-    return Objects.requireNonNull(positioned.get());
+  public <T> CompletionStage<T> whenPositioned(Supplier<CompletionStage<T>> write) {
+    CompletableFuture<Void> before = Objects.requireNonNull(positioned.get());
+    if (before.isDone()) {
+      return before.thenCompose(done -> write.get());
+    }
+    // Several dependents of one future would run in reverse, so each write waits for the last.
+    var turn = new CompletableFuture<CompletableFuture<Void>>();
+    CompletableFuture<CompletionStage<T>> started =
+        turn.thenCompose(previous -> previous).thenApply(done -> write.get());
+    turn.complete(positioned.getAndSet(started.handle((stage, failure) -> null)));
+    return started.thenCompose(stage -> stage);
   }
 
   /** Returns the number of open watches. */

@@ -20,11 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HoldfastWritesTest {
   @ParameterizedTest
   @CsvSource({
-    "100, RESERVED, IDEMPOTENT",
+    "100, NORMAL, IDEMPOTENT",
     "10000, NORMAL, ALWAYS_ANSWERED",
     "500000, NORMAL, ALWAYS_ANSWERED"
   })
-  void shouldNeitherPrioritizeNorResendALargeValue(int bytes, Call.Lane lane, Call.Effect effect) {
+  void shouldNotPrioritizeAConditionalUpdateNorResendALargeValue(
+      int bytes, Call.Lane lane, Call.Effect effect) {
     var calls = new ArrayList<Call>();
     CallSender sender =
         call -> {

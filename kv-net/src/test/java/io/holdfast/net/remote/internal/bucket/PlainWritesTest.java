@@ -193,9 +193,11 @@ class PlainWritesTest {
   @Tag("G35")
   void shouldSendLeaseRenewalsEvenWhenTheInFlightLimitIsReached() {
     var first = update();
-    var renewal = WriteOptions.DEFAULT.headers(Headers.of("Lease-Renewal", "3")).put("l", VALUE);
+    var renewal =
+        WriteOptions.DEFAULT.headers(Headers.of("Lease-Renewal", "3")).put("lock.l", VALUE);
 
-    var renewed = writes.write("B", renewal, new Condition.KeyAt("l", 5)).toCompletableFuture();
+    var renewed =
+        writes.write("B", renewal, new Condition.KeyAt("lock.l", 5)).toCompletableFuture();
     var other = update();
     scheduler.advance(Duration.ZERO);
 

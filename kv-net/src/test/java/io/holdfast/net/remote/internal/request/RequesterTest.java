@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +30,8 @@ import org.junit.jupiter.api.Test;
 class RequesterTest {
   private static final String PASSING =
       "{\"error\":{\"code\":503,\"err_code\":20008,\"description\":\"no leader\"}}";
+  private static final String BUSY =
+      "{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}";
   private static final String UNKNOWN =
       "{\"error\":{\"code\":504,\"err_code\":20009,\"description\":\"who knows\"}}";
 
@@ -410,26 +411,68 @@ class RequesterTest {
   /** Sends a write that fills the connection's window. */
   @Test
   void shouldNotRetryARejectedWriteAfterANewerWriteToTheSameKey() {
-    var message = new Transport.Outgoing("subject", Bytes.EMPTY);
-    Function<String, CompletionStage<Reply>> put =
-        key ->
-            requester.send(
-                new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, left -> message)
-                    .writing(1)
-                    .changing("b", List.of(Operation.Put.of(key, Bytes.EMPTY))));
-    var overtaken = put.apply("a");
-    var other = put.apply("b");
-    var unused = put.apply("a");
+    var overtaken = put(1, "a");
+    var other = put(2, "b");
+    var unused = put(3, "a");
 
-    for (int refused = 0; refused < 2; refused++) {
-      link.answer(
-          refused, "{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}");
-    }
+    link.answer(0, BUSY);
+    link.answer(1, BUSY);
     scheduler.advance(Duration.ofSeconds(1));
 
     failure(OverloadedException.class, overtaken);
-    assertEquals(4, link.sent.size());
+    assertEquals(List.of("2 after 0", "3 after 2"), subjects().subList(3, 5));
     assertFalse(other.toCompletableFuture().isDone());
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldResendARefusedWriteAndItsSuccessorsOnceTheEarlierOnesHaveFinished() {
+    put(1, "a");
+    put(2, "b");
+    put(3, "c");
+    link.answer(1, BUSY);
+    put(4, "d");
+    scheduler.advance(Duration.ofMillis(300));
+    assertEquals(List.of("1 after 0", "2 after 1", "3 after 2"), subjects());
+
+    link.answer(0, "{}");
+    link.answer(2, BUSY);
+    scheduler.advance(Duration.ofMillis(300));
+
+    assertEquals(
+        List.of("2 after 0", "3 after 2", "4 after 3"), subjects().subList(3, link.sent.size()));
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldResendWritesInOrderAfterReconnecting() {
+    for (int number = 1; number <= 20; number++) {
+      put(number, "key" + number);
+    }
+    List<String> before = subjects();
+
+    requester.reconnected();
+    scheduler.advance(Duration.ZERO);
+
+    assertEquals(before, subjects().subList(20, link.sent.size()));
+  }
+
+  private record Numbered(long number) implements Call.Link {
+    @Override
+    public Transport.Outgoing message(long millisLeft, long after) {
+      return new Transport.Outgoing(number + " after " + after, Bytes.EMPTY);
+    }
+  }
+
+  private CompletionStage<Reply> put(long number, String key) {
+    return requester.send(
+        new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, new Numbered(number))
+            .writing(1)
+            .changing("b", List.of(Operation.Put.of(key, Bytes.EMPTY))));
+  }
+
+  private List<String> subjects() {
+    return link.sent.stream().map(Transport.Outgoing::subject).toList();
   }
 
   private CompletionStage<Reply> write() {

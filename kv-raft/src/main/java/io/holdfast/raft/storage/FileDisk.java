@@ -3,6 +3,7 @@ package io.holdfast.raft.storage;
 import io.holdfast.kv.internal.DesktopFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -60,7 +61,14 @@ final class FileDisk implements Disk {
       if (parent != null) {
         createFolder(parent);
       }
-      Files.createDirectory(folder, ownerOnly(folder, "rwx------"));
+      try {
+        Files.createDirectory(folder, ownerOnly(folder, "rwx------"));
+      } catch (FileAlreadyExistsException e) {
+        // Servers that start together may share a parent.
+        if (!Files.isDirectory(folder)) {
+          throw e;
+        }
+      }
     }
     if (parent != null && Files.isReadable(parent)) {
       syncFolder(parent);

@@ -13,9 +13,11 @@ import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.LogMeters;
 import io.holdfast.raft.internal.disk.MeteredDisk;
 import io.holdfast.raft.internal.disk.SyncMonitor;
+import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.storage.Fsync;
 import io.holdfast.raft.storage.WatchedDisk;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -66,6 +68,7 @@ public final class DurableStore {
   }
 
   static DurableNode openNode(DurableStoreOptions options, ConsensusGroup.Opener opener) {
+    JRaftProtobuf.requireCompatible();
     Scheduler shared = options.scheduler();
     if (shared != null) {
       return open(options, opener, shared, () -> {});
@@ -100,7 +103,8 @@ public final class DurableStore {
               faults.accept(hung);
               onFatal.accept(hung); // the relay has no listener during startup
             });
-    var syncs = new SyncMonitor(disk, scheduler.clock(), options.diskLimits().slow());
+    Duration slow = options.diskLimits().slow();
+    var syncs = new SyncMonitor(disk, scheduler.clock(), slow, () -> disk.isStalledFor(slow));
     // Outermost, because waiting for a descriptor is no sign of a hung disk.
     var descriptors = new DescriptorReserve(syncs);
     watch.start();

@@ -169,7 +169,7 @@ final class ReplicatedLog implements CommandLog {
                     leaderState,
                     replica::appliedIndex,
                     context.storage().log()::hasRoomAhead,
-                    context.syncs()::speed,
+                    context.syncs(),
                     this::group));
     this.dispatcher = new PeerRequestDispatcher(writes, comparison, cluster);
   }
@@ -342,6 +342,13 @@ final class ReplicatedLog implements CommandLog {
   @Override
   public Optional<HoldfastException> writeRefusal() {
     HoldfastException refusal = writes.refusal();
+    if (refusal == null
+        && cluster != null
+        && !leaderState.isLeader()
+        && context.syncs().isStalled()) {
+      // A follower answers only what it has stored, so its clients should use another node.
+      refusal = new UnavailableException("this node's disk is not responding; use another node");
+    }
     return Optional.ofNullable(refusal == null ? contact.refusal() : refusal);
   }
 

@@ -19,6 +19,7 @@ final class FaultyDisk extends ForwardingDisk {
   private final Set<Path> open = ConcurrentHashMap.newKeySet();
   private volatile boolean failing;
   private volatile boolean full;
+  private volatile boolean holdsWrites;
   private volatile String heldNameEnd = "";
   private volatile CountDownLatch gate = new CountDownLatch(0);
   private volatile CountDownLatch held = new CountDownLatch(1);
@@ -52,6 +53,12 @@ final class FaultyDisk extends ForwardingDisk {
     heldNameEnd = nameEnd;
     held = new CountDownLatch(1);
     gate = until;
+  }
+
+  /** Writes wait from now on until the latch opens, as on a frozen file system. */
+  void holdWrites(CountDownLatch until) {
+    gate = until;
+    holdsWrites = true;
   }
 
   /** Waits until a sync waits. */
@@ -106,6 +113,9 @@ final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public void write(ByteBuffer from, long position) throws IOException {
+      if (holdsWrites) {
+        awaitGate();
+      }
       if (growing && full) {
         throw new NoSpaceException("no space left, as told", new IOException("planted"));
       }
@@ -114,7 +124,7 @@ final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public void sync() throws IOException {
-      if (path.toString().endsWith(heldNameEnd)) {
+      if (!holdsWrites && path.toString().endsWith(heldNameEnd)) {
         awaitGate();
       }
       if (failing) {

@@ -11,17 +11,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("G33")
 class SlowLeaderTest {
   @TempDir Path folder = Path.of("");
 
-  @Test
-  void shouldTransferLeadershipAndReportTheLeadersSlowDisk() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"sync", "write"})
+  void shouldStepDownAndReportTheLeadersSlowDisk(String call) throws Exception {
     List<FaultyDisk> disks = List.of(new FaultyDisk(), new FaultyDisk(), new FaultyDisk());
     var limits = new DiskLimits(Duration.ofSeconds(1), Duration.ofMinutes(2));
     var recovered = new CountDownLatch(1);
@@ -36,7 +38,11 @@ class SlowLeaderTest {
       var control = nodes.node("n" + other).cluster().orElseThrow();
       var bucket = TestCluster.once(() -> nodes.store(other).bucket("B"));
 
-      disks.get(slow - 1).holdSyncs(".segment", recovered);
+      if (call.equals("sync")) {
+        disks.get(slow - 1).holdSyncs(".segment", recovered);
+      } else {
+        disks.get(slow - 1).holdWrites(recovered);
+      }
       try {
         Eventually.until(
             LONG,
@@ -51,7 +57,9 @@ class SlowLeaderTest {
 
         assertNotEquals(-1, TestCluster.putOrFind(bucket, "after", "v"));
         ClusterStatus status = Eventually.within(LONG, control.status());
-        assertTrue(status.nodes().get(slow - 1).slowDisk(), status::toString);
+        var node = status.nodes().get(slow - 1);
+        // A node that cannot store the new term may not get as far as the status request.
+        assertTrue(node.slowDisk() || (call.equals("write") && !node.answers()), status::toString);
       } finally {
         recovered.countDown();
       }

@@ -67,9 +67,9 @@ public final class Cluster implements ClusterControl {
         log.voters().reaches(member);
       }
     }
+    diskTransfer.poll();
     reconciler.poll();
     removals.poll();
-    diskTransfer.poll();
   }
 
   /** Fails pending removals. Call after the last {@link #look}. */

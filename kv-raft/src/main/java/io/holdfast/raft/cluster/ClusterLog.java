@@ -31,6 +31,11 @@ public interface ClusterLog {
     return DiskSpeed.UNKNOWN;
   }
 
+  /** Returns whether a disk call is overdue now. */
+  default boolean isDiskStalled() {
+    return false;
+  }
+
   /** Returns whether this node accepts ordinary writes: it has disk space and reaches a leader. */
   default boolean isReady() {
     return hasRoom();

@@ -3,8 +3,8 @@ package io.holdfast.raft.cluster;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership away from a disk that would hold up the whole cluster: a full one (guarantee
- * G15) or a slow one (guarantee G33). Nodes being removed are excluded because they may be stopped
- * at any time. Calls to {@link #poll} must not overlap.
+ * Moves leadership away from a disk that would hold up the whole cluster. A leader with a full disk
+ * transfers it (guarantee G15), and one with a slow disk steps down (guarantee G33). Nodes being
+ * removed do not count because they may be stopped at any time. Calls to {@link #poll} must not
+ * overlap.
  */
 final class DiskLeaderTransfer {
   private static final Logger logger = LoggerFactory.getLogger(DiskLeaderTransfer.class);
@@ -47,17 +48,18 @@ final class DiskLeaderTransfer {
     this.handler = handler;
   }
 
-  /** Starts a transfer if one is due. Call a few times a second. */
+  /** Moves leadership if that is due. Call a few times a second. */
   void poll() {
-    boolean leads = log.leads();
-    fullPolls = leads && !log.hasRoom() ? fullPolls + 1 : 0;
-    slowPolls = leads && log.diskSpeed() == DiskSpeed.SLOW ? slowPolls + 1 : 0;
-    boolean full = fullPolls >= FULL_POLLS;
-    if (pollsToSkip.getAndUpdate(left -> Math.max(0, left - 1)) > 0
-        || !(full || slowPolls >= SLOW_POLLS)) {
+    fullPolls = log.leads() && !log.hasRoom() ? fullPolls + 1 : 0;
+    slowPolls = log.diskSpeed() == DiskSpeed.SLOW ? slowPolls + 1 : 0;
+    boolean full =
+        pollsToSkip.getAndUpdate(left -> Math.max(0, left - 1)) == 0 && fullPolls >= FULL_POLLS;
+    boolean slow = slowPolls >= SLOW_POLLS;
+    // Unlike leads(), this includes a leader whose disk keeps it from applying its first entry.
+    Set<Member> voters = full || slow ? log.voters().now() : Set.of();
+    if (voters.isEmpty()) {
       return;
     }
-    Set<Member> voters = log.voters().now();
     var others = new HashSet<>(voters);
     others.retainAll(book.members());
     others.remove(log.self());
@@ -67,26 +69,39 @@ final class DiskLeaderTransfer {
               .health(others)
               .thenAccept(
                   health -> {
-                    if (full) {
-                      transfer(health, "full");
-                    } else {
-                      leaveSlowDisk(health, voters.size());
+                    if (!(slow && resign(health, voters.size())) && full) {
+                      transfer(health);
                     }
                   })
               .whenComplete((done, failure) -> busy.set(false));
     }
   }
 
-  /** Without a majority of fast disks, commits stay slow and so would the election be. */
-  private void leaveSlowDisk(Map<Member, Answer.Health> others, int voters) {
-    var fast = new HashMap<>(others);
-    fast.values().removeIf(health -> health.disk() != DiskSpeed.FAST);
-    if (fast.size() > voters / 2) {
-      transfer(fast, "slow");
+  /**
+   * Without a majority of better disks, commits stay slow and so would the election be. The gap
+   * between the two ratings keeps leadership from circling among equal disks.
+   */
+  private boolean resign(Map<Member, Answer.Health> others, int voters) {
+    boolean stalled = log.isDiskStalled();
+    List<Member> better =
+        others.entrySet().stream()
+            .filter(
+                each ->
+                    each.getValue().disk() == DiskSpeed.FAST
+                        || (stalled && each.getValue().disk() == DiskSpeed.MODERATE))
+            .sorted(
+                Map.Entry.comparingByValue(Comparator.comparingLong(health -> -health.applied())))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (better.size() <= voters / 2 || !log.voters().resign(better.get(0), others.keySet())) {
+      return false;
     }
+    // Last, because the log file may be on the same disk.
+    logger.warn("The leader's disk is slow; stepping down so that another node is elected");
+    return true;
   }
 
-  private void transfer(Map<Member, Answer.Health> candidates, String problem) {
+  private void transfer(Map<Member, Answer.Health> candidates) {
     // The most up-to-date node can take over soonest.
     Comparator<Answer.Health> preference =
         Comparator.comparing((Answer.Health each) -> each.disk() != DiskSpeed.SLOW)
@@ -98,8 +113,7 @@ final class DiskLeaderTransfer {
             each -> {
               pollsToSkip.set(POLLS_BETWEEN_ATTEMPTS);
               logger.warn(
-                  "The leader's disk is {}; transferring leadership to {}",
-                  problem,
+                  "The leader's disk is full; transferring leadership to {}",
                   log.nameOf(each.getKey()));
               var unused = handler.transferLeadership(each.getKey());
             });

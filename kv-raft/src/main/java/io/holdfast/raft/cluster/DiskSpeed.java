@@ -10,7 +10,7 @@ public enum DiskSpeed {
   FAST(1),
   /** Neither slow enough to give up leadership, nor fast enough to receive it. */
   MODERATE(2),
-  /** The current sync, or most recent ones, took too long. */
+  /** A current call, or most recent syncs, took too long. */
   SLOW(3);
 
   private final int code;

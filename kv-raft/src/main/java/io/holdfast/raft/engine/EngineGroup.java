@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.internal.PeerIds;
+import io.holdfast.raft.engine.internal.jraft.ElectionTimes;
 import io.holdfast.raft.engine.internal.jraft.JRaftExecutor;
 import io.holdfast.raft.engine.internal.jraft.JRaftLogStorage;
 import io.holdfast.raft.engine.internal.jraft.JRaftMetaStorage;
@@ -59,6 +60,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final SnapshotChunks transfers;
   private final PeerLink link;
   private final ReadIndexGuard reads;
+  private final Voters voters;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private EngineGroup(
@@ -75,6 +77,7 @@ public final class EngineGroup implements ConsensusGroup {
     this.sole = sole;
     this.snapshots = storage.snapshots();
     this.reads = new ReadIndexGuard(node, storage.vote());
+    this.voters = new JRaftVoters(node, link, storage.vote());
     this.transfers = transfers;
     this.link = link;
   }
@@ -93,9 +96,11 @@ public final class EngineGroup implements ConsensusGroup {
     var sole = SoleVoter.of(settings, storage, start::voting);
     var log = new JRaftLogStorage(storage.log(), start, sole);
     var snapshots = new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self());
-    var services = new JRaftServices(log, new JRaftMetaStorage(storage.vote(), start), snapshots);
-    var options =
-        JRaftOptions.of(settings, services, link, new JRaftStateMachine(start, background));
+    var elections = new ElectionTimes(settings.electionTimeout());
+    var services =
+        new JRaftServices(log, new JRaftMetaStorage(storage.vote(), start, elections), snapshots);
+    var machine = new JRaftStateMachine(start, background, elections);
+    var options = JRaftOptions.of(settings, services, link, machine);
     // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
@@ -115,7 +120,8 @@ public final class EngineGroup implements ConsensusGroup {
             group.reads,
             snapshots.chunks(),
             start,
-            monitor));
+            monitor,
+            machine::isLoading));
     settings.founders().stream()
         .filter(each -> !each.equals(settings.self()))
         .forEach(each -> link.isConnected(each.endpoint()));
@@ -180,7 +186,7 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public Optional<Voters> voters() {
-    return Optional.of(new JRaftVoters(node, link));
+    return Optional.of(voters);
   }
 
   @Override

@@ -20,6 +20,15 @@ public interface Voters {
   /** Starts a leadership transfer. Returns the error, or null on success. */
   @Nullable String transfer(Member to);
 
+  /**
+   * Gives up leadership without waiting for the disk or for a lock: the leader falls silent, and
+   * tells {@code successor} to start an election. If that fails, the other {@code followers} start
+   * theirs early. Returns false if there was no leadership to give up.
+   */
+  default boolean resign(Member successor, Set<Member> followers) {
+    return false;
+  }
+
   /** Returns whether {@code peer} is connected, and starts connecting if not. */
   boolean reaches(Member peer);
 }

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.time.Duration;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class LinkRpcClient implements RpcClient {
   private static final int ELECTION_TIMEOUTS_PER_VOTE = 10;
 
   private PeerLink link = new NoPeers();
+  private LongPredicate resigned = term -> false;
 
   /** JRaft would use the shortened election timeout, which a distant node could never meet. */
   private long voteTimeoutMillis;
@@ -31,6 +33,7 @@ final class LinkRpcClient implements RpcClient {
   public boolean init(RpcOptions options) {
     if (options instanceof LinkedNodeOptions linked) {
       link = linked.link();
+      resigned = linked::hasResigned;
       voteTimeoutMillis = (long) ELECTION_TIMEOUTS_PER_VOTE * linked.fullTimeoutMs();
       return true;
     }
@@ -80,6 +83,10 @@ final class LinkRpcClient implements RpcClient {
       InvokeCallback callback,
       long timeoutMillis)
       throws RemotingException {
+    if (request instanceof RpcRequests.AppendEntriesRequest append
+        && resigned.test(append.getTerm())) {
+      throw new RemotingException("this node has stepped down as leader");
+    }
     long millis =
         request instanceof RpcRequests.RequestVoteRequest ? voteTimeoutMillis : timeoutMillis;
     link.send(endpoint, (Message) request, callback, Duration.ofMillis(millis));

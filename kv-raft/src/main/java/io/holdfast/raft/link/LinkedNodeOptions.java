@@ -3,6 +3,7 @@ package io.holdfast.raft.link;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
@@ -15,6 +16,7 @@ public final class LinkedNodeOptions extends NodeOptions {
   private volatile BooleanSupplier leaderGone = () -> false;
   private volatile BooleanSupplier candidate = () -> false;
   private volatile IntSupplier voteMillis = () -> 0;
+  private final AtomicLong resignedTerm = new AtomicLong();
   private boolean configured;
 
   /** Creates options that use {@code link} to reach peers. */
@@ -41,11 +43,18 @@ public final class LinkedNodeOptions extends NodeOptions {
     return candidate.getAsBoolean();
   }
 
-  /**
-   * Adds {@code millis} to the election timeout, so that a voter awaits a slow election's result.
-   */
+  /** Adds {@code millis} to the election timeout, for the time spent storing a vote. */
   public void allowForVotes(IntSupplier millis) {
     voteMillis = millis;
+  }
+
+  /** Stops sending entries and heartbeats of {@code term}. Returns false if already stopped. */
+  public boolean resign(long term) {
+    return resignedTerm.getAndAccumulate(term, Math::max) < term;
+  }
+
+  boolean hasResigned(long term) {
+    return term <= resignedTerm.get();
   }
 
   /** Keeps the first value, so that {@link #electEarlyIf} changes only the timer's interval. */

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
-  private static final String DRAFT = "draft" + AtomicFile.TEMPORARY;
+  static final String DRAFT = "draft" + AtomicFile.TEMPORARY;
 
   private final Path folder;
   private final StorageScope scope;

@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks pending disk modifications so that a hung one can be reported (guarantee G17). Reads are
- * not tracked, since no acknowledgement depends on them.
+ * Tracks pending disk calls so that a hung one can be reported (guarantee G17).
  *
  * <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses.
  * Thread-safe.
@@ -63,15 +62,29 @@ public final class WatchedDisk extends ForwardingDisk {
     return Duration.ofNanos(now - call.since);
   }
 
-  private interface Opening {
-    DiskFile run() throws IOException;
+  /**
+   * Returns whether a call has been pending for {@code limit}. The sync of a snapshot does not
+   * count, since a large one is slow on any disk and no write waits for it.
+   */
+  public boolean isStalledFor(Duration limit) {
+    for (Call call : calls) {
+      if (now - call.since >= limit.toNanos()
+          && !(call.what.equals("sync") && call.file.endsWith(SnapshotFolder.DRAFT))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private interface Query<T, X extends Exception> {
+    T run() throws X;
   }
 
   private interface Step {
     void run() throws IOException;
   }
 
-  private DiskFile opening(String what, Path file, Opening step) throws IOException {
+  private <T, X extends Exception> T asking(String what, Path file, Query<T, X> step) throws X {
     var call = begin(what, file);
     try {
       return step.run();
@@ -97,12 +110,27 @@ public final class WatchedDisk extends ForwardingDisk {
 
   @Override
   public DiskFile create(Path file) throws IOException {
-    return opening("create", file, () -> super.create(file));
+    return asking("create", file, () -> super.create(file));
   }
 
   @Override
   public DiskFile open(Path file) throws IOException {
-    return opening("open", file, () -> super.open(file));
+    return asking("open", file, () -> super.open(file));
+  }
+
+  @Override
+  public boolean exists(Path path) throws IOException {
+    return asking("lookup", path, () -> super.exists(path));
+  }
+
+  @Override
+  public List<String> list(Path folder) throws IOException {
+    return asking("lookup", folder, () -> super.list(folder));
+  }
+
+  @Override
+  public long usableBytes(Path folder) {
+    return asking("lookup", folder, () -> super.usableBytes(folder));
   }
 
   @Override
@@ -136,6 +164,21 @@ public final class WatchedDisk extends ForwardingDisk {
     WatchedFile(Path path, DiskFile file) {
       super(file);
       this.path = path;
+    }
+
+    @Override
+    public long size() throws IOException {
+      return asking("lookup", path, super::size);
+    }
+
+    @Override
+    public void read(ByteBuffer into, long position) throws IOException {
+      watching("read", path, () -> super.read(into, position));
+    }
+
+    @Override
+    public void close() throws IOException {
+      watching("close", path, super::close);
     }
 
     @Override

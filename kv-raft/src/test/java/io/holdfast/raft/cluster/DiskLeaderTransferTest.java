@@ -35,6 +35,8 @@ class DiskLeaderTransferTest {
   private boolean full = true;
   private DiskSpeed ownSpeed = DiskSpeed.FAST;
   private int rejectedRequests;
+  private boolean stalled;
+  private Set<Member> notified = Set.of();
 
   /** Polls a leader of three voters, of which the first {@code members} are to stay. */
   private void poll(int members, int polls) {
@@ -81,32 +83,35 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldTransferLeadershipOnceWhenTheDiskIsSlow() {
+  void shouldStepDownWhenTheDiskIsSlow() {
     slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
-
     poll(3, POLLS);
-
-    assertEquals(List.of(THIRD), heirs);
+    assertEquals(Set.of(SECOND, THIRD), notified);
   }
 
   @Test
-  void shouldNotTransferLeadershipAfterASingleSlowDiskReading() {
+  void shouldLeaveAStalledDiskForModerateOnes() {
+    slowLeader(DiskSpeed.MODERATE, DiskSpeed.MODERATE);
+    stalled = true;
+    poll(3, POLLS);
+    assertEquals(Set.of(SECOND, THIRD), notified);
+  }
+
+  @Test
+  void shouldNotStepDownAfterASingleSlowDiskReading() {
     slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
 
     poll(3, 1);
-
-    assertEquals(List.of(), heirs);
+    assertEquals(Set.of(), notified);
   }
 
   @ParameterizedTest
   @CsvSource({"SLOW, SLOW", "FAST, SLOW", "MODERATE, MODERATE", "FAST, UNKNOWN"})
-  void shouldNotTransferFromASlowLeaderUnlessMostNodesHaveFastDisks(
-      DiskSpeed second, DiskSpeed third) {
+  void shouldNotStepDownUnlessMostNodesHaveFastDisks(DiskSpeed second, DiskSpeed third) {
     slowLeader(second, third);
 
     poll(3, 100);
-
-    assertEquals(List.of(), heirs);
+    assertEquals(Set.of(), notified);
   }
 
   @Test
@@ -164,6 +169,18 @@ class DiskLeaderTransferTest {
     public @Nullable String transfer(Member to) {
       heirs.add(to);
       return null;
+    }
+
+    @Override
+    public boolean isDiskStalled() {
+      return stalled;
+    }
+
+    @Override
+    public boolean resign(Member successor, Set<Member> followers) {
+      assertEquals(THIRD, successor, "the most up-to-date node");
+      notified = Set.copyOf(followers);
+      return true;
     }
   }
 }

@@ -69,6 +69,23 @@ class WatchedDiskTest {
     assertEquals(List.of(), disk.underWay());
   }
 
+  @Test
+  void shouldCountAnyOverdueCallAsAStallExceptTheSyncOfASnapshot() throws IOException {
+    var snapshot = disk.create(FILE.resolveSibling(SnapshotFolder.DRAFT));
+    var stalls = new ArrayList<Boolean>();
+    below.within =
+        () -> {
+          disk.pass(Duration.ofSeconds(1));
+          stalls.add(disk.isStalledFor(Duration.ofSeconds(1)));
+        };
+
+    snapshot.write(ByteBuffer.allocate(10), 0);
+    snapshot.sync();
+    snapshot.read(ByteBuffer.allocate(10), 0);
+
+    assertEquals(List.of(true, false, true), stalls);
+  }
+
   /** Two syncs of one file, the second begun later, are two calls of different ages. */
   @Test
   void shouldDistinguishConcurrentCallsOfTheSameKind() throws IOException {
@@ -160,6 +177,12 @@ class WatchedDiskTest {
         public void write(ByteBuffer from, long position) throws IOException {
           look();
           super.write(from, position);
+        }
+
+        @Override
+        public void read(ByteBuffer into, long position) throws IOException {
+          look();
+          super.read(into, position);
         }
 
         @Override

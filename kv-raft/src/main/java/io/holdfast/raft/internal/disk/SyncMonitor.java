@@ -9,10 +9,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /**
- * Rates the disk by the syncs of log segments, which the log runs one at a time. Other files do not
- * count, since the sync of a large snapshot is slow on any disk. Thread-safe.
+ * Rates the disk: by any call that has stalled, and by the syncs of log segments, which the log
+ * runs one at a time. Thread-safe.
  */
 public final class SyncMonitor extends ForwardingDisk {
   /** An idle node has no newer samples, and must not count as slow for ever. */
@@ -20,6 +21,7 @@ public final class SyncMonitor extends ForwardingDisk {
 
   private final Clock clock;
   private final long slowNanos;
+  private final BooleanSupplier stalled;
   private final long[] recentNanos = new long[3];
   private int next;
   private boolean syncing;
@@ -28,14 +30,21 @@ public final class SyncMonitor extends ForwardingDisk {
   private long sinceNanos;
 
   /**
-   * Creates a monitor. The disk is slow while a sync lasts longer than {@code slow}, or if two of
-   * the last three took half as long. It is fast if none took a quarter as long.
+   * Creates a monitor. The disk is slow while it is {@code stalled} or a sync lasts longer than
+   * {@code slow}, or if two of the last three took half as long. It is fast if none took a quarter
+   * as long.
    */
-  public SyncMonitor(Disk disk, Clock clock, Duration slow) {
+  public SyncMonitor(Disk disk, Clock clock, Duration slow, BooleanSupplier stalled) {
     super(disk);
+    this.stalled = stalled;
     this.clock = clock;
     this.slowNanos = slow.toNanos();
     this.sinceNanos = clock.nanos();
+  }
+
+  /** Returns whether a disk call of any kind is overdue now. */
+  public boolean isStalled() {
+    return stalled.getAsBoolean();
   }
 
   public synchronized DiskSpeed speed() {
@@ -44,7 +53,7 @@ public final class SyncMonitor extends ForwardingDisk {
     long current = syncing ? now - sinceNanos : 0;
     long[] sorted = recentNanos.clone();
     Arrays.sort(sorted);
-    if (current >= slowNanos || sorted[1] >= slowNanos / 2) {
+    if (isStalled() || current >= slowNanos || sorted[1] >= slowNanos / 2) {
       return DiskSpeed.SLOW;
     }
     return Math.max(current, sorted[2]) < slowNanos / 4 ? DiskSpeed.FAST : DiskSpeed.MODERATE;

@@ -10,6 +10,7 @@ import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
 import io.holdfast.raft.engine.Voters;
 import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.disk.SyncMonitor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -29,7 +30,7 @@ public record ClusterLogAdapter(
     LeaderState leaderState,
     LongSupplier applied,
     BooleanSupplier room,
-    Supplier<DiskSpeed> disk,
+    SyncMonitor disk,
     Supplier<ConsensusGroup> group)
     implements ClusterLog {
   @Override
@@ -59,7 +60,12 @@ public record ClusterLogAdapter(
 
   @Override
   public DiskSpeed diskSpeed() {
-    return disk.get();
+    return disk.speed();
+  }
+
+  @Override
+  public boolean isDiskStalled() {
+    return disk.isStalled();
   }
 
   @Override

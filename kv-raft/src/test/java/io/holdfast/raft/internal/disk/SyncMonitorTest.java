@@ -21,10 +21,11 @@ class SyncMonitorTest {
 
   private final SteppedScheduler time = new SteppedScheduler();
   private final SyncMonitor monitor =
-      new SyncMonitor(new DelayedDisk(), time.clock(), Duration.ofSeconds(1));
+      new SyncMonitor(new DelayedDisk(), time.clock(), Duration.ofSeconds(1), () -> this.stalled);
   private Duration delay = Duration.ZERO;
   private DiskSpeed duringSync = DiskSpeed.UNKNOWN;
   private int segments;
+  private boolean stalled;
 
   @AfterEach
   void close() {
@@ -57,6 +58,14 @@ class SyncMonitorTest {
 
     time.advance(Duration.ofSeconds(31));
 
+    assertEquals(DiskSpeed.FAST, monitor.speed());
+  }
+
+  @Test
+  void shouldReportASlowDiskOnlyWhileAnotherCallIsStalled() {
+    stalled = true;
+    assertEquals(DiskSpeed.SLOW, monitor.speed());
+    stalled = false;
     assertEquals(DiskSpeed.FAST, monitor.speed());
   }
 

@@ -22,18 +22,26 @@ final class DiskFaults {
   /** The ones of a server that says what is wrong with its directory: what to do, or what broke. */
   private static final Set<Integer> REFUSALS = Set.of(2, FAILED_DISK);
 
+  static final String SYNCS = "fdatasync,fsync";
+
   private DiskFaults() {}
+
+  /** Each of these system calls takes {@code time} longer, or until the fault is healed. */
+  static Injected delay(FaultCluster cluster, int node, String calls, Duration time)
+      throws IOException, InterruptedException, VoidException {
+    return traced(cluster, node, calls, "delay_enter=" + time.toMillis() * 1000);
+  }
 
   /** Each sync takes 200 ms. */
   static Injected slow(FaultCluster cluster, int node)
       throws IOException, InterruptedException, VoidException {
-    return traced(cluster, node, "delay_enter=200000");
+    return delay(cluster, node, SYNCS, Duration.ofMillis(200));
   }
 
   /** Each sync takes 2 s. Returns once another node leads. */
   static Injected slowLeader(FaultCluster cluster, int leader)
       throws IOException, InterruptedException, VoidException {
-    Injected tracer = traced(cluster, leader, "delay_enter=2000000");
+    Injected tracer = delay(cluster, leader, SYNCS, Duration.ofSeconds(2));
     try {
       cluster.await(
           1 + leader % FaultCluster.NODES,
@@ -48,7 +56,7 @@ final class DiskFaults {
 
   static Injected failedSync(FaultCluster cluster, int node)
       throws IOException, InterruptedException, VoidException {
-    Injected tracer = traced(cluster, node, "error=EIO:when=1");
+    Injected tracer = traced(cluster, node, SYNCS, "error=EIO:when=1");
     boolean ended = cluster.node(node).endsWithin(Duration.ofSeconds(10));
     tracer.heal();
     // The one that failed may have been the last before the tracer went.
@@ -63,7 +71,7 @@ final class DiskFaults {
     return () -> cluster.start(node);
   }
 
-  private static Injected traced(FaultCluster cluster, int node, String what)
+  private static Injected traced(FaultCluster cluster, int node, String calls, String what)
       throws IOException, InterruptedException, VoidException {
     Process tracer =
         new ProcessBuilder(
@@ -73,9 +81,9 @@ final class DiskFaults {
                 "-o",
                 "/dev/null",
                 "-e",
-                "trace=fdatasync,fsync",
+                "trace=" + calls,
                 "-e",
-                "inject=fdatasync,fsync:" + what,
+                "inject=" + calls + ":" + what,
                 "-p",
                 Long.toString(cluster.node(node).pid()))
             .redirectErrorStream(true)

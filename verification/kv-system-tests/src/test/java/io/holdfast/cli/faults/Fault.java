@@ -49,6 +49,10 @@ enum Fault {
   SLOW_DISK,
   /** Each sync of the leader takes 2 s, and it has to hand over. */
   SLOW_LEADER,
+  /** Two disk or process faults in turn, with a recovery between them. */
+  TWO_IN_TURN,
+  /** A disk fault, and then another fault of the same node. */
+  TWO_AT_ONE_NODE,
   /** Java and NATS clients put large values, while each sync of every node takes 200 ms. */
   BULK_WRITES,
   /** Far more acquires of one mutex, and small writes, than can be served. */
@@ -138,6 +142,8 @@ enum Fault {
       case CUTS -> LinkFaults.cuts(cluster.net());
       case SLOW_DISK -> DiskFaults.slow(cluster, leader(cluster));
       case SLOW_LEADER -> DiskFaults.slowLeader(cluster, leader(cluster));
+      case TWO_IN_TURN -> FaultSequence.play(cluster, random, true);
+      case TWO_AT_ONE_NODE -> FaultSequence.play(cluster, random, false);
       case BULK_WRITES -> LoadFaults.bulkWrites(cluster);
       case FLOOD -> LoadFaults.flood(cluster, follower(leader(cluster)));
       case FAILED_SYNC -> DiskFaults.failedSync(cluster, any);

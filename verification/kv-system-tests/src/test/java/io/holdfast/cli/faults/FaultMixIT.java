@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -50,7 +51,12 @@ class FaultMixIT {
     int seconds = Integer.getInteger("holdfast.faults.seconds", soak ? 120 : 20);
     long seed = Long.getLong("holdfast.faults.seed", System.nanoTime());
     String only = System.getProperty("holdfast.faults.only", "");
-    List<Fault> kinds = seconds <= 120 ? SHORT : List.of(Fault.values());
+    List<Fault> kinds = new ArrayList<>(seconds <= 120 ? SHORT : List.of(Fault.values()));
+    if (seconds >= 120) {
+      // Each of these stands for many combinations.
+      kinds.addAll(
+          List.of(Fault.TWO_IN_TURN, Fault.TWO_IN_TURN, Fault.TWO_IN_TURN, Fault.TWO_AT_ONE_NODE));
+    }
     if (!only.isEmpty()) {
       kinds = Arrays.stream(only.split(",")).map(Fault::valueOf).toList();
     }

@@ -15,14 +15,15 @@ import io.holdfast.raft.storage.VoteFile.Vote;
 public final class JRaftMetaStorage implements RaftMetaStorage {
   private final VoteFile file;
   private final Replica replica;
-  private final SlowVotes times = new SlowVotes();
+  private final ElectionTimes times;
 
-  public JRaftMetaStorage(VoteFile file, Replica replica) {
+  public JRaftMetaStorage(VoteFile file, Replica replica, ElectionTimes times) {
+    this.times = times;
     this.file = file;
     this.replica = replica;
   }
 
-  SlowVotes times() {
+  ElectionTimes times() {
     return times;
   }
 
@@ -64,6 +65,9 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
 
   @Override
   public boolean setTermAndVotedFor(long term, PeerId peer) {
+    if (!peer.isEmpty()) {
+      times.becameCandidate();
+    }
     return write(new Vote(term, name(peer)));
   }
 

@@ -39,8 +39,11 @@ public final class JRaftOptions {
   /** JRaft requires a storage URI even though the storage is injected. */
   private static final String UNUSED_URI = "storage of this node";
 
-  /** Heartbeats also tell followers what is committed, so local reads need frequent ones. */
-  private static final int HEARTBEAT_MILLIS = 30;
+  /** Heartbeats also tell followers what is committed, so this bounds the lag of local reads. */
+  private static final int HEARTBEAT_MILLIS = 100;
+
+  /** JRaft keeps a third of these for ever. They handle only votes and failed requests. */
+  private static final int CALLBACK_THREADS = 6;
 
   /** Only a backstop: a transfer that stalls or loses its connection fails much sooner. */
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(6);
@@ -49,9 +52,9 @@ public final class JRaftOptions {
 
   public static LinkedNodeOptions of(
       GroupSettings settings, JRaftServices services, PeerLink link, StateMachine machine) {
-    SlowVotes votes = services.vote().times();
+    ElectionTimes votes = services.vote().times();
     var options = new LinkedNodeOptions(link);
-    options.allowForVotes(votes::allowanceMillis);
+    options.allowForVotes(votes::deafMillis);
     options.setServiceFactory(services);
     options.setFsm(machine);
     options.setInitialConf(
@@ -70,8 +73,8 @@ public final class JRaftOptions {
     options.setRpcInstallSnapshotTimeout((int) SNAPSHOT_TIMEOUT.toMillis());
     options.setApplyTaskMode(ApplyTaskMode.NonBlocking);
     options.setTimerPoolSize(REPLICATION_TIMERS);
-    options.setRaftOptions(
-        raft(settings, () -> options.isCandidate() ? 2 * votes.electionMillis() : 0));
+    options.setRpcProcessorThreadPoolSize(CALLBACK_THREADS);
+    options.setRaftOptions(raft(settings, () -> options.isCandidate() ? votes.backoffMillis() : 0));
     return options;
   }
 
@@ -99,7 +102,8 @@ public final class JRaftOptions {
     raft.setMaxReplicatorInflightMsgs(window(settings.mostEntryBytes()));
     int timeout = (int) settings.electionTimeout().toMillis();
     raft.setMaxElectionDelayMs(Math.max(50, timeout / 6));
-    raft.setElectionHeartbeatFactor(Math.max(10, Math.min(50, timeout / HEARTBEAT_MILLIS)));
+    // More often than the shortened timeout of LinkedNodeOptions, which is a tenth.
+    raft.setElectionHeartbeatFactor(Math.max(15, Math.min(50, timeout / HEARTBEAT_MILLIS)));
     raft.setOpenStatistics(false);
     return raft;
   }

@@ -1,6 +1,7 @@
 package io.holdfast.raft.engine.internal.jraft;
 
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -13,6 +14,7 @@ import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.link.PeerRequests;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class JRaftRequestHandler implements PeerRequests {
   private final SnapshotChunks snapshots;
   private final Replica replica;
   private final LeaderMonitor monitor;
+  private final BooleanSupplier loading;
 
   /**
    * The term of the last append. Only a hint: a new term must be synced to disk, which is not
@@ -38,7 +41,9 @@ public final class JRaftRequestHandler implements PeerRequests {
       ReadIndexGuard reads,
       SnapshotChunks snapshots,
       Replica replica,
-      LeaderMonitor monitor) {
+      LeaderMonitor monitor,
+      BooleanSupplier loading) {
+    this.loading = loading;
     this.monitor = monitor;
     this.node = node;
     this.preVotes = preVotes;
@@ -100,6 +105,14 @@ public final class JRaftRequestHandler implements PeerRequests {
           now, later(answer, RpcRequests.TimeoutNowResponse.getDefaultInstance()));
     }
     if (request instanceof RpcRequests.InstallSnapshotRequest install) {
+      if (loading.getAsBoolean()) {
+        // JRaft fails with a NullPointerException if the same snapshot is offered again now.
+        return RpcFactoryHelper.responseFactory()
+            .newResponse(
+                RpcRequests.InstallSnapshotResponse.getDefaultInstance(),
+                RaftError.EBUSY,
+                "a snapshot is being loaded");
+      }
       return node.handleInstallSnapshot(
           install, later(answer, RpcRequests.InstallSnapshotResponse.getDefaultInstance()));
     }
@@ -107,9 +120,13 @@ public final class JRaftRequestHandler implements PeerRequests {
       return snapshots.answer(file);
     }
     if (request instanceof BytesValue question) {
-      replica.asked(
-          question.getValue().toByteArray(),
-          reply -> answer.accept(BytesValue.of(ByteString.copyFrom(reply))));
+      byte[] bytes = question.getValue().toByteArray();
+      Resignation notice = Resignation.read(bytes);
+      if (notice != null) {
+        monitor.resigned(notice.term());
+        return BytesValue.getDefaultInstance();
+      }
+      replica.asked(bytes, reply -> answer.accept(BytesValue.of(ByteString.copyFrom(reply))));
       return null;
     }
     throw new IllegalArgumentException(

@@ -35,8 +35,11 @@ public final class JRaftStateMachine extends StateMachineAdapter {
 
   private final Replica replica;
   private final Executor background;
+  private final ElectionTimes elections;
+  private volatile boolean loading;
 
-  public JRaftStateMachine(Replica replica, Executor background) {
+  public JRaftStateMachine(Replica replica, Executor background, ElectionTimes elections) {
+    this.elections = elections;
     this.replica = replica;
     this.background = background;
   }
@@ -63,6 +66,7 @@ public final class JRaftStateMachine extends StateMachineAdapter {
 
   @Override
   public void onLeaderStart(long term) {
+    elections.leaderKnown();
     replica.leading(term);
   }
 
@@ -73,6 +77,7 @@ public final class JRaftStateMachine extends StateMachineAdapter {
 
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
+    elections.leaderKnown();
     replica.following(Member.at(context.getLeaderId().getEndpoint()), context.getTerm());
   }
 
@@ -123,13 +128,21 @@ public final class JRaftStateMachine extends StateMachineAdapter {
 
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
+    loading = true;
     try (var content = ((JRaftSnapshotReader) reader).content()) {
       replica.restore(content);
       return true;
     } catch (RuntimeException | IOException | Error e) {
       stop("the snapshot could not be read", e);
       return false;
+    } finally {
+      loading = false;
     }
+  }
+
+  /** Returns whether a snapshot is being loaded. */
+  public boolean isLoading() {
+    return loading;
   }
 
   private void stop(String what, Throwable cause) {

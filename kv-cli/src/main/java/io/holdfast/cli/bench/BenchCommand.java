@@ -70,7 +70,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Benchmark local clusters of 3 or 5 nodes. Excludes the 'start' workload.")
+      description = "Benchmark local clusters of 3 or 5 nodes. Runs 'start' only if it is named.")
   private int nodes = 1;
 
   @Option(
@@ -100,7 +100,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     check();
-    BenchPlan plan = options.plan(url == null && nodes == 1);
+    BenchPlan plan = options.plan(url == null, nodes == 1);
     List<Contender> contenders = new ArrayList<>();
     try (var place = ProcessWorkspace.in(data, "holdfast-bench", delay);
         var disk = new DiskBaseline(place.directory())) {

@@ -118,10 +118,11 @@ final class BenchOptions {
    * Validates the options and builds the plan.
    *
    * @param startable whether this process starts the servers
+   * @param single whether each server is a single node
    * @throws InvalidArgumentException if a number is out of range or options conflict
    */
-  BenchPlan plan(boolean startable) {
-    List<Workload> chosen = chosen(startable);
+  BenchPlan plan(boolean startable, boolean single) {
+    List<Workload> chosen = chosen(startable, single);
     boolean queues = chosen.stream().anyMatch(QUEUES::contains);
     // JIT compilation would otherwise dominate the CPU time of the first queues.
     Duration unmeasured = warmUp == null ? Duration.ofSeconds(queues ? 20 : 3) : warmUp;
@@ -161,7 +162,7 @@ final class BenchOptions {
         queueTimeout);
   }
 
-  private List<Workload> chosen(boolean startable) {
+  private List<Workload> chosen(boolean startable, boolean single) {
     List<Workload> chosen = new ArrayList<>();
     try {
       workloads.forEach(word -> chosen.addAll(named(word)));
@@ -170,14 +171,14 @@ final class BenchOptions {
     }
     if (chosen.contains(Workload.START) && !startable) {
       throw new InvalidArgumentException(
-          "workload 'start' needs a single server that the benchmark starts itself: omit"
-              + " --url and --nodes");
+          "workload 'start' needs a server that the benchmark starts itself: omit --url");
     }
     if (chosen.isEmpty()) {
       chosen.addAll(List.of(Workload.values()));
       chosen.removeAll(QUEUES);
       chosen.removeAll(OVERLOADS);
-      chosen.removeIf(one -> (one == Workload.START && !startable) || (rate > 0 && !one.paced()));
+      chosen.removeIf(
+          one -> (one == Workload.START && !(startable && single)) || (rate > 0 && !one.paced()));
     }
     chosen.stream()
         .filter(one -> rate > 0 && !one.paced())

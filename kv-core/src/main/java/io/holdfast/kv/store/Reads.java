@@ -243,7 +243,8 @@ final class Reads {
    * Polls every {@link #RETRY} until the revision is applied. Only a lagging replica has to wait.
    */
   private CompletableFuture<Optional<Entry>> atLeast(AtLeastRead read) {
-    if (state.view().bucket(read.bucket()) == null) {
+    BucketView view = state.view().bucket(read.bucket());
+    if (view == null) {
       // A lagging replica may not have the bucket yet. Its absence is certain only after a barrier.
       CompletionStage<Void> barrier = log.readBarrier();
       barrier.whenComplete(
@@ -255,6 +256,10 @@ final class Reads {
             }
           });
     } else {
+      if (view.lastRevision() < read.revision()) {
+        // A follower then learns of the commit at once, instead of with the next heartbeat.
+        var unused = log.readBarrier();
+      }
       poll(read);
     }
     return requests.withTimeout(

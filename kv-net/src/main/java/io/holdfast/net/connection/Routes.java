@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 @Internal
 public final class Routes {
-  private static final long TICK_MILLIS = 100;
+  private static final long TICK_MILLIS = 250;
 
   /** Serves the other nodes. Called on the event loop; must not block. */
   public interface Handler {

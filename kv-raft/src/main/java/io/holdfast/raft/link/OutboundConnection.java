@@ -75,7 +75,7 @@ final class OutboundConnection {
   private static final int MAX_QUICK_ENTRIES = 8;
   private static final int MAX_QUICK_BYTES = 64 << 10;
 
-  private static final Duration TICK = Duration.ofMillis(50);
+  private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
   /** The minimum assumed bandwidth, used to extend timeouts for large requests. */

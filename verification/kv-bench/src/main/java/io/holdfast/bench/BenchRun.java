@@ -141,22 +141,30 @@ public final class BenchRun {
   private Map<Contender, List<RoundResult>> starts() throws Exception {
     if (!plan.warmUp().isZero()) {
       // Warms up only the clients; this workload always starts fresh servers.
-      var unmeasured = new StartProbe(place, 1, plan.load().valueBytes(), Duration.ZERO);
+      var unmeasured =
+          new StartProbe(
+              place, 1, plan.load().valueBytes(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
       for (Contender contender : contenders) {
         progress.show("start", contender.name(), "warm-up");
         warmUp(unmeasured, contender);
       }
     }
-    var probe = new StartProbe(place, plan.startKeys(), plan.load().valueBytes(), IDLE);
+    var probe =
+        new StartProbe(
+            place, plan.startKeys(), plan.load().valueBytes(), IDLE, plan.warmUp(), plan.round());
     Map<Contender, List<RoundResult>> results = none();
-    interleave(results, contenders, "start", contender -> probe.measure(contender.kind()));
+    interleave(
+        results,
+        contenders,
+        "start",
+        contender -> probe.measure(contender.kind(), contender.nodes()));
     return results;
   }
 
   /** Runs an unmeasured probe. Failures are ignored here, since the measured rounds report them. */
   private static void warmUp(StartProbe probe, Contender contender) throws InterruptedException {
     try {
-      probe.measure(contender.kind());
+      probe.measure(contender.kind(), 1);
     } catch (InterruptedException | InvalidArgumentException e) {
       throw e;
     } catch (Exception e) {

@@ -39,6 +39,10 @@ public final class Contender implements AutoCloseable {
     return kind == null ? target().durability() : kind.durability();
   }
 
+  int nodes() {
+    return nodes;
+  }
+
   /** Returns the running server. */
   BenchTarget target() {
     if (running == null) {

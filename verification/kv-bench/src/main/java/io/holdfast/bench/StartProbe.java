@@ -13,45 +13,66 @@ import io.holdfast.kv.UnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Measures a fresh server's time to first write, its idle and loaded memory, and its recovery time
- * after SIGKILL.
+ * Measures a fresh server's time to first write and its idle cost. For a single node, also measures
+ * its loaded memory and its recovery time after SIGKILL.
  *
  * @param keys the number of keys to load before the kill
  * @param valueBytes the size of each value
  * @param idle the delay between the first write and sampling idle memory
+ * @param settle the further delay before idle CPU use is measured
+ * @param window how long idle CPU use is measured
  */
-record StartProbe(ProcessWorkspace place, int keys, int valueBytes, Duration idle) {
+record StartProbe(
+    ProcessWorkspace place,
+    int keys,
+    int valueBytes,
+    Duration idle,
+    Duration settle,
+    Duration window) {
   private static final int CONNECTIONS = 8;
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  RoundResult measure(ServerKind kind) throws Exception {
+  RoundResult measure(ServerKind kind, int nodes) throws Exception {
     byte[] value = Loads.value(valueBytes);
     Path data = place.folder(kind.name());
     long started = System.nanoTime();
-    BenchTarget first = kind.start(place, data, 1);
+    BenchTarget first = kind.start(place, data, nodes);
     try {
       double start = untilDone(first, client -> client.put(KeyFill.lastKey(keys), value), started);
       Thread.sleep(idle.toMillis());
-      double idleMemory = memory(first);
-      load(first, value);
-      double loadedMemory = memory(first);
-      first.kill();
-      return new RoundResult(
-          Map.of(
-              Metric.START, start,
-              Metric.IDLE_MEMORY, idleMemory,
-              Metric.LOADED_MEMORY, loadedMemory,
-              Metric.RECOVERY, recovery(kind, data),
-              Metric.ERRORS, 0.0),
-          Optional.empty());
+      var figures = new EnumMap<Metric, Double>(Map.of(Metric.START, start, Metric.ERRORS, 0.0));
+      figures.put(Metric.IDLE_MEMORY, memory(first));
+      Thread.sleep(settle.toMillis());
+      measureIdle(first, figures);
+      if (nodes == 1) {
+        load(first, value);
+        figures.put(Metric.LOADED_MEMORY, memory(first));
+        first.kill();
+        figures.put(Metric.RECOVERY, recovery(kind, data));
+      }
+      return new RoundResult(figures, Optional.empty());
     } finally {
       first.close();
     }
+  }
+
+  private void measureIdle(BenchTarget target, Map<Metric, Double> figures)
+      throws InterruptedException {
+    var usage = new ProcessUsage(target.pids());
+    double nodes = target.pids().size();
+    Duration before = usage.cpu();
+    long began = System.nanoTime();
+    Thread.sleep(window.toMillis());
+    double cores = (double) usage.cpu().minus(before).toNanos() / (System.nanoTime() - began);
+    figures.put(Metric.IDLE_CPU, 100 * cores / nodes);
+    int threads = usage.contextSwitches().size();
+    figures.put(Metric.IDLE_THREADS, threads == 0 ? Double.NaN : threads / nodes);
   }
 
   private double recovery(ServerKind kind, Path data) throws Exception {

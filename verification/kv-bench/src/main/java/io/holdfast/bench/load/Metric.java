@@ -22,6 +22,10 @@ public enum Metric {
   START("start to first put", "ms", Better.LESS),
   /** Resident memory some seconds after the first write. */
   IDLE_MEMORY("idle memory", "MiB", Better.LESS),
+  /** CPU use of one node without clients, in percent of one core. */
+  IDLE_CPU("idle cpu per node", "%", Better.LESS),
+  /** Threads of one node without clients. */
+  IDLE_THREADS("idle threads per node", "", Better.LESS),
   /** Resident memory with the keys loaded. */
   LOADED_MEMORY("memory with keys", "MiB", Better.LESS),
   /** Time from the restart after SIGKILL until the last key can be read. */

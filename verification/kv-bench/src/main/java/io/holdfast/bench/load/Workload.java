@@ -119,7 +119,13 @@ public enum Workload {
       case ELECTION -> List.of(Metric.RATE, Metric.P99);
       case WATCH -> List.of(Metric.P50, Metric.P99);
       case START ->
-          List.of(Metric.START, Metric.IDLE_MEMORY, Metric.LOADED_MEMORY, Metric.RECOVERY);
+          List.of(
+              Metric.START,
+              Metric.IDLE_MEMORY,
+              Metric.IDLE_CPU,
+              Metric.IDLE_THREADS,
+              Metric.LOADED_MEMORY,
+              Metric.RECOVERY);
       case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
           List.of(
               Metric.SERVED,

@@ -45,7 +45,7 @@ public record RowReport(Row row, DiskBaseline.Sample disk, List<ServerResult> se
   public String label(Metric figure) {
     return switch (figure) {
       case RATE -> row.label() + rateUnit();
-      case START, IDLE_MEMORY, LOADED_MEMORY, RECOVERY -> figure.label();
+      case START, IDLE_MEMORY, IDLE_CPU, IDLE_THREADS, LOADED_MEMORY, RECOVERY -> figure.label();
       default -> row.label() + ": " + figure.label();
     };
   }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableConsumers {
   private static final Logger log = LoggerFactory.getLogger(DurableConsumers.class);
-  private static final long LEADER_CHECK_MILLIS = 50;
+  private static final long LEADER_CHECK_MILLIS = 250;
   private static final int MAX_CONFIG_BYTES = 16 << 10;
   private static final List<String> FIXED =
       List.of("deliver_policy", "opt_start_seq", "opt_start_time", "ack_policy");

@@ -16,7 +16,7 @@
     <java.module.name>io.holdfast.cli</java.module.name>
     <!-- No Java API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
     <spring-boot.version>3.5.16</spring-boot.version>
     <snakeyaml.version>2.4</snakeyaml.version>
   </properties>

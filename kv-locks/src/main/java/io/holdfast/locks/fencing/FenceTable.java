@@ -157,10 +157,12 @@ public final class FenceTable {
           throw new SQLTransactionRollbackException(FenceFailures.outdated(resource), "40001");
         }
       }
-      JdbcFence.write(write, true);
+      if (dialect != Dialect.POSTGRESQL || !write.upsertToken()) {
+        JdbcFence.write(write, true);
+      }
     } catch (SQLException e) {
       if (e instanceof SQLTimeoutException
-          || FenceFailures.isTimeout(e.getSQLState(), e.getErrorCode())) {
+          || FenceFailures.isTimeout(e.getSQLState(), e.getErrorCode(), dialect == Dialect.MYSQL)) {
         throw new SQLTimeoutException(
             FenceFailures.timedOut(resource), e.getSQLState(), e.getErrorCode(), e);
       }

@@ -120,6 +120,17 @@ final class RowWrite {
   }
 
   /**
+   * Stores only the token in PostgreSQL, unless the row has a newer one. Looking for a missing row
+   * first would take a predicate lock at {@code SERIALIZABLE}, which other new rows share.
+   */
+  boolean upsertToken() throws SQLException {
+    String unlessNewer =
+        " ON CONFLICT (%1$s) DO UPDATE SET %2$s = EXCLUDED.%2$s WHERE %3$s.%2$s <= EXCLUDED.%2$s"
+            .formatted(names.id, names.fence, names.table);
+    return execute(insertStatement() + unlessNewer, parameters) > 0;
+  }
+
+  /**
    * Returns whether the locked row differs from the transaction's snapshot. MySQL would not report
    * that, and serve later reads from the snapshot.
    */

@@ -10,6 +10,8 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
+import java.sql.SQLTimeoutException;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +29,8 @@ class DialectTest {
   void shouldUseOnlySqlThatEachDatabaseSupports(String product, String mode, String rejected)
       throws SQLException {
     try (var h2 = new Database("jdbc:h2:mem:NAME;MODE=" + mode).fresh().connect()) {
-      Connection connection = imitate(h2, product, Pattern.compile(rejected));
+      Connection connection =
+          imitate(h2, product, Pattern.compile(rejected), SQLSyntaxErrorException::new);
       // H2 has no collations for columns.
       String table = FenceTable.createStatement(connection).replaceAll(" COLLATE \\w+", "");
       try (var create = connection.prepareStatement(table)) {
@@ -45,7 +48,24 @@ class DialectTest {
     }
   }
 
-  private static Connection imitate(Connection real, String product, Pattern rejected) {
+  @ParameterizedTest
+  @CsvSource({"MySQL, true", "Microsoft SQL Server, false"})
+  void shouldTellALockTimeoutFromADeadlockWithTheSameCodes(String product, boolean timeout)
+      throws SQLException {
+    try (var h2 = new Database("jdbc:h2:mem:NAME").fresh().connect()) {
+      h2.setAutoCommit(false);
+      Connection connection =
+          imitate(h2, product, Pattern.compile(""), sql -> new SQLException(sql, "40001", 1205));
+
+      var failure =
+          assertThrows(SQLException.class, () -> FenceTable.admit(connection, "invoices", OLD));
+
+      assertEquals(timeout, failure instanceof SQLTimeoutException);
+    }
+  }
+
+  private static Connection imitate(
+      Connection real, String product, Pattern rejected, Function<String, SQLException> error) {
     ClassLoader loader = DialectTest.class.getClassLoader();
     Object metaData =
         Proxy.newProxyInstance(
@@ -59,7 +79,7 @@ class DialectTest {
                 return metaData;
               }
               if (args != null && args[0] instanceof String sql && rejected.matcher(sql).find()) {
-                throw new SQLSyntaxErrorException(product + " rejects " + sql);
+                throw error.apply(sql);
               }
               try {
                 return method.invoke(real, args);

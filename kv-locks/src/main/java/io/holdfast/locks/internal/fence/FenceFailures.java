@@ -13,12 +13,16 @@ public final class FenceFailures {
   /** A cancelled statement or a lock timeout in PostgreSQL, MySQL, H2 and SQL Server. */
   private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "70100", "HYT00", "HY008");
 
+  private static final String OUTDATED =
+      "': this transaction reads from a snapshot that is older than the previous holder's"
+          + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
+
   private FenceFailures() {}
 
-  public static boolean isTimeout(@Nullable String sqlState, int errorCode) {
-    return sqlState != null
-        && (TIMEOUTS.contains(sqlState)
-            || (sqlState.equals("HY000") && errorCode == MYSQL_LOCK_WAIT_TIMEOUT));
+  /** Connector/J reports a lock timeout as SQL Server does a deadlock: as 40001 with code 1205. */
+  public static boolean isTimeout(@Nullable String sqlState, int errorCode, boolean mySql) {
+    return (mySql && errorCode == MYSQL_LOCK_WAIT_TIMEOUT)
+        || (sqlState != null && TIMEOUTS.contains(sqlState));
   }
 
   public static String timedOut(String resource) {
@@ -30,9 +34,10 @@ public final class FenceFailures {
   }
 
   public static String outdated(String resource) {
-    return "cannot fence '"
-        + resource
-        + "': this transaction reads from a snapshot that is older than the previous holder's"
-        + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
+    return "cannot fence '" + resource + OUTDATED;
+  }
+
+  public static boolean isOutdated(Exception failure) {
+    return String.valueOf(failure.getMessage()).endsWith(OUTDATED);
   }
 }

@@ -197,7 +197,7 @@ final class R2dbcTransactionFence {
   private static Throwable explain(String resource, Throwable failure) {
     if (failure.getCause() instanceof R2dbcException cause) {
       if (cause instanceof R2dbcTimeoutException
-          || FenceFailures.isTimeout(cause.getSqlState(), cause.getErrorCode())) {
+          || FenceFailures.isTimeout(cause.getSqlState(), cause.getErrorCode(), true)) {
         return new CannotAcquireLockException(FenceFailures.timedOut(resource), cause);
       }
       if (cause.getErrorCode() == FenceFailures.RECORD_CHANGED) {

@@ -21,6 +21,7 @@
     <spring-boot-health.version>4.2.0</spring-boot-health.version>
     <!-- The version that this line's R2DBC driver needs. -->
     <h2.version>2.3.232</h2.version>
+    <atomikos.version>6.0.0</atomikos.version>
   </properties>
 
   <dependencyManagement>
@@ -180,6 +181,35 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.jms</groupId>
+      <artifactId>jakarta.jms-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jta</artifactId>
+      <version>${atomikos.version}</version>
+      <classifier>jakarta</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jdbc</artifactId>
+      <version>${atomikos.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Hibernate maps JSON columns with it. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The health API of Spring Boot 4. -->

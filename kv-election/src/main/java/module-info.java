@@ -6,7 +6,8 @@ module io.holdfast.election {
 
   exports io.holdfast.election;
   exports io.holdfast.election.internal to
-      io.holdfast.schedule;
+      io.holdfast.schedule,
+      io.holdfast.spring;
   exports io.holdfast.election.internal.partition to
       io.holdfast.cli,
       io.holdfast.console,

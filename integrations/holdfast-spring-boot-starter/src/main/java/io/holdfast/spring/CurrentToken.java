@@ -8,14 +8,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a {@link DistributedLock} or {@link LeaderOnly} method, or a job, its fencing token. Inside
- * a {@code Mono}, use {@link ReactiveLocks}.
+ * Gives a {@link DistributedLock} or {@link LeaderOnly} method, a job or a partition's task its
+ * fencing token. Inside a {@code Mono}, use {@link ReactiveLocks}.
  */
 public final class CurrentToken {
   private CurrentToken() {}
 
   /**
-   * Returns the token of the innermost annotated method or job on this thread.
+   * Returns the token of the innermost annotated method, job or partition task on this thread.
    *
    * @return the token to send with writes to the protected resource
    * @throws IllegalStateException if this thread is not running such a method
@@ -25,9 +25,10 @@ public final class CurrentToken {
   }
 
   /**
-   * Returns the hold of the innermost {@link DistributedLock} method on this thread.
+   * Returns the hold of the innermost {@link DistributedLock} method or partition task on this
+   * thread.
    *
-   * @return the hold, which the annotation releases
+   * @return the hold, which Holdfast releases
    * @throws IllegalStateException if this thread is not running such a method
    */
   public static Hold hold() {

@@ -16,14 +16,14 @@ import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
  * <p>The transaction then commits only while the lock is held, and otherwise fails with {@link
  * io.holdfast.locks.LockLostException}. The methods throw {@link
  * io.holdfast.locks.fencing.StaleTokenException} if a later holder has passed the fence, and {@link
- * IllegalStateException} without a transaction.
+ * IllegalStateException} without a transaction, or if the thread uses several data sources.
  */
 public final class CurrentTransaction {
   private CurrentTransaction() {}
 
   /**
-   * Fences the transaction for the innermost annotated method or job on this thread. Does nothing
-   * within {@link CurrentToken#with}.
+   * Fences the transaction for the innermost annotated method, job or partition task on this
+   * thread. Does nothing within {@link CurrentToken#with}.
    */
   public static void fence() {
     Call call = CurrentCall.require();
@@ -58,6 +58,6 @@ public final class CurrentTransaction {
               + grant.name()
               + "' without Spring's JDBC support; for R2DBC use ReactiveLocks.fence");
     }
-    JdbcTransactionFence.admit(grant, true);
+    JdbcTransactionFence.admit(grant, null);
   }
 }

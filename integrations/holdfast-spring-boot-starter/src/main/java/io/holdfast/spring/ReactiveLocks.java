@@ -10,8 +10,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@link CurrentToken} and {@link CurrentTransaction} for Reactor. The results work on any thread
- * within the {@code Mono} of an annotated method, and in a pipeline that an annotated method or a
- * job builds on its own thread. Elsewhere they fail with {@link IllegalStateException}.
+ * within the {@code Mono} of an annotated method, and in a pipeline that an annotated method, a job
+ * or a partition's task builds on its own thread. Elsewhere they fail with {@link
+ * IllegalStateException}.
  */
 public final class ReactiveLocks {
   private ReactiveLocks() {}

@@ -2,10 +2,14 @@ package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.election.PartitionTask;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockTimeoutException;
@@ -24,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
@@ -149,6 +154,52 @@ class ProtectedRowTest {
     assertThrows(StaleTokenException.class, () -> bank.fenced("stale", runs::incrementAndGet));
     assertEquals(0, runs.get());
     assertEquals(1, rows("stale"));
+  }
+
+  @Test
+  @Tag("G49")
+  void shouldFenceAPartitionsTaskAndRollItBackAfterALoss() throws Exception {
+    var outcome = new CompletableFuture<Object>();
+    var fenced = new CompletableFuture<FencingToken>();
+    Callable<?> fencing =
+        () -> {
+          CurrentTransaction.fence();
+          return fenced.complete(CurrentToken.get());
+        };
+    Callable<?> losing =
+        () -> {
+          insert("partition");
+          Hold hold = CurrentToken.hold();
+          var store = context.getBean(KeyValueStore.class);
+          try (var other = Locks.on(store, options -> options.bucket("partitions-shop"))) {
+            other.evictAsync(hold.name(), other.holder(hold.name()).orElseThrow()).join();
+          }
+          hold.lost().toCompletableFuture().join();
+          return Thread.interrupted();
+        };
+    PartitionTask task =
+        (tenant, hold) -> {
+          try {
+            if (!fenced.isDone()) {
+              bank.separately(fencing);
+              outcome.complete(bank.separately(losing));
+            }
+          } catch (Exception e) {
+            outcome.complete(e);
+          }
+        };
+
+    var worker = context.getBean(Partitions.class).of("tenants", List.of("acme")).run(task);
+
+    assertInstanceOf(LockLostException.class, outcome.get());
+    worker.close();
+    assertEquals(0, rows("partition"));
+    assertEquals(
+        fenced.get().toString(),
+        jdbc.queryForObject(
+            "SELECT fence FROM holdfast_fence WHERE resource = ?",
+            String.class,
+            "holdfast.bucket:partitions-shop/tenants/acme"));
   }
 
   static class Retried {

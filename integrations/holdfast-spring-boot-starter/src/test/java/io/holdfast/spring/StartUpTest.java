@@ -34,6 +34,7 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import reactor.core.publisher.Flux;
@@ -95,6 +96,22 @@ class StartUpTest {
         @Override
         public void afterPropertiesSet() {}
       };
+    }
+  }
+
+  @Import(Fenced.class)
+  static class Tenants {
+    @Bean
+    AbstractRoutingDataSource withoutDefault() {
+      var router =
+          new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+              return null;
+            }
+          };
+      router.setTargetDataSources(Map.of());
+      return router;
     }
   }
 
@@ -201,6 +218,13 @@ class StartUpTest {
     fails("does not work in JTA", Jta.class, Applications.MEMORY);
     fails("CurrentTransaction.fence", FencedStage.class, Applications.MEMORY);
     fails("R2DBC ConnectionFactory", FencedMono.class, Applications.MEMORY);
+  }
+
+  @Test
+  void shouldStartWithAFencedMethodIfTheDataSourceNeedsATenant() {
+    try (var application = Applications.start(Tenants.class, Applications.MEMORY)) {
+      assertTrue(application.isRunning());
+    }
   }
 
   @Test

@@ -54,7 +54,7 @@ class ArchitectureTest {
           "election", Set.of("locks"),
           "schedule", Set.of("election", "locks"),
           "shedlock", Set.of("locks"),
-          "spring", Set.of("config", "locks", "schedule"),
+          "spring", Set.of("config", "election", "locks", "schedule"),
           "node", Set.of("net.access", "net.http"),
           "console",
               Set.of("config", "election", "locks", "net.access", "net.http", "node", "schedule"),

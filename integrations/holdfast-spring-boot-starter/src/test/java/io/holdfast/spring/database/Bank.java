@@ -99,13 +99,19 @@ final class Bank {
       source.setMinimumIdle(1);
       try (var connection = source.getConnection();
           var statement = connection.createStatement()) {
-        for (String table : List.of("account", "ledger", "holdfast_fence")) {
+        for (String table : List.of("account", "ledger", "guest", "subscriber", "holdfast_fence")) {
           statement.execute("DROP TABLE IF EXISTS " + table);
         }
         statement.execute(
             "CREATE TABLE account (id VARCHAR(99) PRIMARY KEY, balance INT, opened TIMESTAMP(3) NULL,"
                 + " fee DECIMAL(9, 2), city VARCHAR(20), parent VARCHAR(99))");
         statement.execute("CREATE TABLE ledger (account VARCHAR(99), caller INT)");
+        for (String customers : List.of("guest", "subscriber")) {
+          statement.execute(
+              ("CREATE TABLE %s (id VARCHAR(99) PRIMARY KEY, points INT, stamps INT, wallet VARCHAR(99),"
+                      + " secret VARCHAR(99), profile %s, account VARCHAR(99), version INT)")
+                  .formatted(customers, H2 || MARIADB ? "JSON" : "JSONB"));
+        }
         statement.execute(FenceTable.createStatement(connection));
       }
       return source;

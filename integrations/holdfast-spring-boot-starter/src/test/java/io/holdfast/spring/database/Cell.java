@@ -67,6 +67,15 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
     return entry == Entry.LEADER || entry == Entry.JOB;
   }
 
+  /** A blocking call has no other caller to leave than its thread, so it runs to its end. */
+  boolean isPossible() {
+    return !callerLeaves() || entry == Entry.STAGE || entry == Entry.MONO;
+  }
+
+  boolean callerLeaves() {
+    return event == Event.CALLER_LEAVES || event == Event.CALLER_LEAVES_DURING_COMMIT;
+  }
+
   /** Without a fence, Holdfast sees neither an old snapshot nor a transaction on another thread. */
   boolean isSupported() {
     if (!fenced && Bank.MARIADB && surrounding == Surrounding.TRANSACTION_THAT_HAS_READ) {

@@ -153,6 +153,31 @@ class EntityTest {
     assertEquals(2, Bank.balance(name));
   }
 
+  @Test
+  void shouldAllowChangingACurrentEntityWhoseJsonWasReformatted() {
+    var guest = new Customer.Guest();
+    guest.id = name;
+    guest.profile.pages.put("basket", 1);
+    guest.profile.pages.put("home", 2);
+    METHODS.transaction(() -> entities.persist(guest));
+
+    METHODS.lockedTransaction(name, () -> guest.points++);
+
+    assertEquals(
+        1, Bank.SQL.queryForObject("SELECT points FROM guest WHERE id = ?", Integer.class, name));
+  }
+
+  @Test
+  void shouldNotCheckAnEntityAfterTheRelease() {
+    Account loaded = account();
+    METHODS.lockedTransaction(name, () -> {});
+    depositElsewhere();
+
+    METHODS.transaction(() -> loaded.balance = 5);
+
+    assertEquals(5, Bank.balance(name));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"city = 'Graz'", "fee = 0.01", "parent = id"})
   void shouldRejectAnEntityUpdateIfAnyColumnChangedSinceLoading(String change) {
@@ -198,7 +223,7 @@ class EntityTest {
         () -> {
           Hold hold = CurrentToken.hold();
           account().balance++;
-          entities.unwrap(Session.class).addEventListeners(new AfterFlush(hold));
+          entities.unwrap(Session.class).addEventListeners(new DuringFlush(hold));
         };
 
     var lost = assertThrows(LockLostException.class, () -> METHODS.lockedTransaction(name, work));
@@ -232,9 +257,9 @@ class EntityTest {
   }
 
   @SuppressWarnings("serial")
-  private record AfterFlush(Hold hold) implements SessionEventListener {
+  private record DuringFlush(Hold hold) implements SessionEventListener {
     @Override
-    public void flushEnd(int entities, int collections) {
+    public void jdbcExecuteStatementEnd() {
       if (hold.held()) {
         lose(hold);
       }

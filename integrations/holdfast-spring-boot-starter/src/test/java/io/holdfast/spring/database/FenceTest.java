@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -91,6 +93,51 @@ class FenceTest {
         Bank.SQL.queryForObject(
             "SELECT COUNT(*) FROM holdfast_fence WHERE resource LIKE 'neighbour:%'",
             Integer.class));
+  }
+
+  @Test
+  void shouldNotFailSerializableTransactionsThatFenceDifferentNewNames() throws SQLException {
+    try (Connection first = transaction();
+        Connection second = transaction()) {
+      for (Connection each : List.of(first, second)) {
+        each.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      }
+      FenceTable.admit(first, "serial:1", OLD);
+      FenceTable.admit(second, "serial:2", OLD);
+      FenceTable.admit(first, "serial:3", OLD);
+      first.commit();
+      second.commit();
+    }
+    assertEquals(3, rows("serial:%").size());
+  }
+
+  private static List<String> rows(String pattern) {
+    return Bank.SQL.queryForList(
+        "SELECT resource FROM holdfast_fence WHERE resource LIKE ? AND fence < ?",
+        String.class,
+        pattern,
+        new FencingToken(1, 2).toString());
+  }
+
+  /** Follows the manual. */
+  @Test
+  void shouldPruneOldRowsWhileAnOrderIsInProgress() throws SQLException {
+    for (String name : List.of("pruned:1", "pruned:3")) {
+      Bank.SQL.update("INSERT INTO holdfast_fence VALUES (?, ?)", name, OLD.toString());
+    }
+    var current = new FencingToken(1, 2);
+    try (Connection order = transaction()) {
+      FenceTable.admit(order, "pruned:2", current);
+
+      for (String name : rows("pruned:%")) {
+        Bank.SQL.update(
+            "DELETE FROM holdfast_fence WHERE resource = ? AND fence < ?",
+            name,
+            current.toString());
+        METHODS.fencedTransaction(name, () -> {});
+      }
+    }
+    assertEquals(List.of(), rows("pruned:%"));
   }
 
   @Test
@@ -208,6 +255,48 @@ class FenceTest {
         Access.JDBC.transaction(increment.doOnSuccess(done -> hold.close()))::block);
 
     assertEquals(1, Bank.balance("own"));
+  }
+
+  @Test
+  void shouldRefuseToJoinATransactionWhoseEndItCannotSee() {
+    var noBean =
+        new TransactionTemplate(new DataSourceTransactionManager(Bank.SQL.getDataSource()));
+    var between = new TransactionTemplate(Managers.SECOND);
+    Runnable call = () -> METHODS.lockedTransaction("unseen", () -> {});
+
+    var refusal =
+        assertThrows(
+            IllegalStateException.class,
+            () ->
+                noBean.executeWithoutResult(
+                    outer -> between.executeWithoutResult(inner -> call.run())));
+
+    assertTrue(refusal.getMessage().contains("manager a bean"), refusal.getMessage());
+  }
+
+  @Test
+  void shouldNotKeepALockForASuspendedTransaction() {
+    METHODS.transaction(
+        () -> {
+          METHODS.newTransaction(() -> METHODS.lockedTransaction("item", () -> {}));
+          assertTrue(Bank.LOCKS.holderAsync("item").join().isEmpty());
+        });
+  }
+
+  @Test
+  void shouldFenceAJtaTransactionThroughTheConnectionThatItUses() {
+    Bank.SQL.update("INSERT INTO holdfast_fence VALUES ('jta', ?)", OLD.toString());
+    Runnable work =
+        () -> {
+          Managers.JTA_SQL.execute("SELECT 1");
+          CurrentTransaction.fence();
+        };
+
+    METHODS.locked(
+        "jta",
+        () -> new TransactionTemplate(Managers.JTA).executeWithoutResult(status -> work.run()));
+
+    assertEquals(List.of(), rows("jta"), "the row still has its old token");
   }
 
   @Test

@@ -61,7 +61,7 @@ class LostUpdateTest {
       Cell cell = cells.get(i);
       // Unlike i % 2, the parity of the bits does not follow any one dimension.
       boolean selected = HALF == null || Integer.bitCount(i) % 2 == HALF;
-      if (selected && cell.isSupported() && cell.name().matches(ONLY)) {
+      if (selected && cell.isPossible() && cell.isSupported() && cell.name().matches(ONLY)) {
         var threads = cell.entry() == Entry.LEADER ? leader : locks;
         var result = threads.submit(() -> run(cell));
         tests.add(DynamicTest.dynamicTest(cell.name(), result::get));
@@ -103,10 +103,8 @@ class LostUpdateTest {
     CompletableFuture.anyOf(underWay, calls.get(0))
         .handle((value, error) -> value)
         .get(1, TimeUnit.MINUTES);
-    boolean leaves =
-        cell.event() == Event.CALLER_LEAVES || cell.event() == Event.CALLER_LEAVES_DURING_COMMIT;
-    // A blocking call has no other caller to leave than its thread, so it runs to its end.
-    if (leaves && (cell.entry() == Entry.STAGE || cell.entry() == Entry.MONO)) {
+    boolean leaves = cell.callerLeaves();
+    if (leaves) {
       calls.get(0).cancel(false);
     }
     for (int caller = 1; caller < CALLERS; caller++) {

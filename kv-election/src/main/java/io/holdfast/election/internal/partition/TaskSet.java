@@ -6,6 +6,7 @@ import io.holdfast.election.PartitionTask;
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.RunPolicy;
 import io.holdfast.election.internal.MutexLeadership;
+import io.holdfast.election.internal.PartitionHold;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermTask;
 import io.holdfast.kv.Bytes;
@@ -56,7 +57,7 @@ record TaskSet(
     LeaderTask run =
         term -> {
           try {
-            task.run(partition, MutexLeadership.holdOf(term));
+            PartitionHold.run(task, partition, MutexLeadership.holdOf(term));
           } catch (Throwable failure) {
             if (term.isLeader()) {
               events.taskFailed();

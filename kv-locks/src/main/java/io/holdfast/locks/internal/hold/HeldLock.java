@@ -168,6 +168,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return keys.name();
   }
 
+  /** Returns the name of the lock's bucket. */
+  public String bucket() {
+    return session.options.bucket();
+  }
+
   @Override
   public HoldKeys keys() {
     return keys;

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.hold;
 
 import io.holdfast.locks.LockLostException;
+import java.util.List;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Expect;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -15,7 +16,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 @State
 public class CommitAgainstLossTest {
   private final GrantFixture fixture = new GrantFixture();
-  private final GuardedTransaction transaction = new OpenTransactions().begin();
+  private final GuardedTransaction transaction = new OpenTransactions().begin(List.of());
 
   public CommitAgainstLossTest() {
     transaction.join(fixture.grant);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.hold;
 
+import java.util.List;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.Expect;
@@ -19,7 +20,7 @@ import org.openjdk.jcstress.infra.results.ZZZ_Result;
 @State
 public class JoinAgainstLastExitTest {
   private final Grant grant = new GrantFixture().grant;
-  private final GuardedTransaction transaction = new OpenTransactions().begin();
+  private final GuardedTransaction transaction = new OpenTransactions().begin(List.of());
 
   @Actor
   public void join(ZZZ_Result result) {

@@ -28,7 +28,7 @@ public final class Call {
   private final @Nullable Grant grant;
   private final @Nullable Method method;
   private final boolean fenced;
-  private final @Nullable GuardedTransaction callers;
+  private final List<GuardedTransaction> callers;
   private final Turns turns = new Turns();
   private volatile @Nullable GuardedTransaction transaction;
   private volatile boolean abandoned;
@@ -37,21 +37,21 @@ public final class Call {
   /**
    * Creates a call.
    *
-   * @param callers the transaction that was open when the method was called
+   * @param callers the transactions that the method can join, innermost first
    */
   public Call(
       @Nullable Call outer,
       Grant grant,
       @Nullable Method method,
       boolean fenced,
-      @Nullable GuardedTransaction callers) {
+      List<GuardedTransaction> callers) {
     this.outer = outer;
     this.token = grant.token();
     this.grant = grant;
     this.method = method;
     this.fenced = fenced;
     this.callers = callers;
-    this.transaction = callers;
+    this.transaction = callers.isEmpty() ? null : callers.get(0);
   }
 
   /** Creates a call that has a token but no lock, for an application's tests. */
@@ -61,7 +61,7 @@ public final class Call {
     this.grant = null;
     this.method = null;
     this.fenced = false;
-    this.callers = null;
+    this.callers = List.of();
   }
 
   /** Returns a call and those around it that have a grant, innermost first. */
@@ -132,14 +132,15 @@ public final class Call {
     return turns;
   }
 
-  /** Records the transaction in which the method runs. */
-  public void runsIn(@Nullable GuardedTransaction current) {
+  /** Records the transaction in which the method runs, and returns whether that is its own. */
+  public boolean runsIn(@Nullable GuardedTransaction current) {
     transaction = current;
+    return hasOwnTransaction();
   }
 
   /** Returns whether the method's transaction began with this call, and so has read nothing. */
   public boolean hasOwnTransaction() {
-    return transaction != null && transaction != callers;
+    return transaction != null && !callers.contains(transaction);
   }
 
   /** Records that the caller has left, and returns whether cancelling would roll the work back. */
@@ -157,13 +158,13 @@ public final class Call {
     if (!grant().isLost() || (fenced && hasOwnTransaction())) {
       return;
     }
-    if (callers == null || transaction != callers) {
+    if (callers.isEmpty() || hasOwnTransaction()) {
       throw grant().lost(Outcome.COMMITTED);
     }
-    // The caller's transaction cannot commit now, but a stage may have written outside it.
+    // The caller's transaction cannot commit now, but the work may have written outside it.
     boolean stage =
         method != null && CompletionStage.class.isAssignableFrom(method.getReturnType());
-    throw grant().lost(stage ? Outcome.UNKNOWN : Outcome.NOT_COMMITTED);
+    throw grant().lost(stage || transaction == null ? Outcome.UNKNOWN : Outcome.NOT_COMMITTED);
   }
 
   /**

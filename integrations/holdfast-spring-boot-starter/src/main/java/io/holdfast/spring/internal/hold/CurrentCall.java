@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.hold;
 
+import io.holdfast.election.internal.PartitionHold;
 import io.holdfast.locks.Hold;
 import io.holdfast.schedule.internal.model.RunAuthority;
+import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
@@ -22,11 +24,16 @@ public final class CurrentCall implements AutoCloseable {
     this.logs = logs;
   }
 
-  /** Returns the innermost call on this thread. The run of a job counts as a call. */
+  /** Returns the innermost call on this thread. A job's run and a partition's task count as one. */
   public static @Nullable Call get() {
     Call call = CURRENT.get();
-    RunAuthority run = call == null ? RunAuthority.current() : null;
-    return run == null ? call : new Call(null, Grant.of(run), null, false, null);
+    if (call != null) {
+      return call;
+    }
+    RunAuthority run = RunAuthority.current();
+    Hold partition = PartitionHold.current();
+    Grant grant = run != null ? Grant.of(run) : partition != null ? Grant.of(partition) : null;
+    return grant == null ? null : new Call(null, grant, null, false, List.of());
   }
 
   /** Returns the innermost call on this thread, and fails if there is none. */
@@ -34,9 +41,9 @@ public final class CurrentCall implements AutoCloseable {
     Call call = get();
     if (call == null) {
       throw new IllegalStateException(
-          "this thread is not running a @DistributedLock or @LeaderOnly method or a job: call the"
-              + " method from another bean, pass the token or hold to other threads yourself, and"
-              + " use ReactiveLocks inside a Mono");
+          "this thread is not running a @DistributedLock or @LeaderOnly method, a job or the task"
+              + " of a partition: call the method from another bean, pass the token or hold to"
+              + " other threads yourself, and use ReactiveLocks inside a Mono");
     }
     return call;
   }

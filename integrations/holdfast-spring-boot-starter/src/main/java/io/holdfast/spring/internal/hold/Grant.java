@@ -1,12 +1,15 @@
 package io.holdfast.spring.internal.hold;
 
+import io.holdfast.election.Elections;
 import io.holdfast.election.Leadership;
+import io.holdfast.election.internal.MutexLeadership;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.spring.DistributedLock.Mode;
 import java.time.Duration;
@@ -19,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, a term or a job's run, with a count of the calls and transactions that use it. It starts
- * with one user, and an annotation's lock is released when the last one exits. Thread-safe.
+ * A lock, a term, a partition or a job's run, with a count of the calls and transactions that use
+ * it. It starts with one user, and an annotation's lock is released when the last one exits.
+ * Thread-safe.
  */
 public final class Grant {
   /** Holds outlast commits, so a fence waits only for a paused holder and can give up soon. */
@@ -43,7 +47,7 @@ public final class Grant {
     }
   }
 
-  private final String name;
+  private final FenceRows rows;
   private final FencingToken token;
   private final BooleanSupplier held;
   private final Supplier<HoldState> state;
@@ -57,14 +61,14 @@ public final class Grant {
   private volatile boolean committedWrites;
 
   private Grant(
-      String name,
+      FenceRows rows,
       FencingToken token,
       BooleanSupplier held,
       Supplier<HoldState> state,
       Duration fenceWait,
       @Nullable Hold hold,
       @Nullable Key key) {
-    this.name = name;
+    this.rows = rows;
     this.token = token;
     this.held = held;
     this.state = state;
@@ -74,7 +78,7 @@ public final class Grant {
   }
 
   private Grant(Hold hold, @Nullable Key key) {
-    this(hold.name(), hold.token(), hold::held, hold::state, FENCE_WAIT, hold, key);
+    this(FenceRows.of(hold), hold.token(), hold::held, hold::state, FENCE_WAIT, hold, key);
   }
 
   /** Takes over an annotation's hold. */
@@ -90,21 +94,28 @@ public final class Grant {
     return owned == null ? new Grant(hold, null) : owned;
   }
 
-  /** Tokens of different buckets are not comparable, so a term's row is apart from any lock's. */
   public static Grant of(Leadership term) {
     String name = "holdfast.election:" + term.election();
+    FenceRows rows =
+        term instanceof MutexLeadership
+            ? FenceRows.of(name, MutexLeadership.holdOf(term), Elections.BUCKET)
+            : new FenceRows(name, Elections.BUCKET, true);
     return new Grant(
-        name, term.epoch(), term::isExclusive, term::state, LEADER_FENCE_WAIT, null, null);
+        rows, term.epoch(), term::isExclusive, term::state, LEADER_FENCE_WAIT, null, null);
   }
 
+  /** A job's name includes its bucket. */
   static Grant of(RunAuthority run) {
-    return new Grant(
-        "holdfast.job:" + run.job(), run.token(), run::held, run::state, FENCE_WAIT, null, null);
+    var rows = new FenceRows("holdfast.job:" + run.job(), run.job().split("/", 2)[0], true);
+    return new Grant(rows, run.token(), run::held, run::state, FENCE_WAIT, null, null);
   }
 
-  /** Returns the name of the fence's row. */
   public String name() {
-    return name;
+    return rows.name();
+  }
+
+  public FenceRows rows() {
+    return rows;
   }
 
   public FencingToken token() {
@@ -147,7 +158,7 @@ public final class Grant {
   LockLostException lost(Outcome outcome) {
     // A term or a run commits all the time, but a lock stands for one piece of work.
     boolean partly = outcome == Outcome.NOT_COMMITTED && key != null && committedWrites;
-    return new LockLostException(name, token, state.get(), partly ? Outcome.UNKNOWN : outcome);
+    return new LockLostException(name(), token, state.get(), partly ? Outcome.UNKNOWN : outcome);
   }
 
   void markCommittedWrites() {

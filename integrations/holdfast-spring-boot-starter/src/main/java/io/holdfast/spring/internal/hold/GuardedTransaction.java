@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.hold;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.internal.rows.FenceRows;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,17 +17,32 @@ import org.jspecify.annotations.Nullable;
  * ends, and commits only while all are held. Thread-safe.
  */
 public final class GuardedTransaction {
-  private record Row(Object database, String name, FencingToken token) {}
+  private record Row(Object database, FenceRows rows, FencingToken token) {}
 
   private final OpenTransactions owner;
+  private final List<?> connections;
   private final Set<Grant> grants = new LinkedHashSet<>();
   private final Map<Grant.Key, Grant> kept = new HashMap<>();
   private final Set<Row> fenced = new HashSet<>();
   private boolean committing;
   private boolean ended;
 
-  GuardedTransaction(OpenTransactions owner) {
+  GuardedTransaction(OpenTransactions owner, List<?> connections) {
     this.owner = owner;
+    this.connections = connections;
+  }
+
+  public OpenTransactions owner() {
+    return owner;
+  }
+
+  /** Returns the resources that Spring has bound while this transaction is not suspended. */
+  public List<?> connections() {
+    return connections;
+  }
+
+  public synchronized boolean hasGrants() {
+    return !grants.isEmpty();
   }
 
   /** Makes this transaction depend on a grant. Returns false if either has ended. */
@@ -75,7 +91,7 @@ public final class GuardedTransaction {
     }
     join(grant);
     grant.check();
-    var row = new Row(database, grant.name(), grant.token());
+    var row = new Row(database, grant.rows(), grant.token());
     return owner.list().stream().noneMatch(other -> other != this && other.locks(row));
   }
 
@@ -85,7 +101,7 @@ public final class GuardedTransaction {
 
   /** Records that the fence's row is locked. The wait for it may have outlasted the grant. */
   public synchronized void fenced(Object database, Grant grant) {
-    fenced.add(new Row(database, grant.name(), grant.token()));
+    fenced.add(new Row(database, grant.rows(), grant.token()));
     grant.check();
   }
 
@@ -100,9 +116,10 @@ public final class GuardedTransaction {
         grants.stream().map(Grant::whenCertain).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Throws unless every grant is held. */
-  public synchronized void check() {
-    grants.forEach(Grant::check);
+  /** Blocks until the last check can be made, and makes it. */
+  public void awaitCommit() {
+    whenCertain().join();
+    beginCommit();
   }
 
   /** Makes the last check. From here on, cancelling the work no longer prevents its commit. */
@@ -110,12 +127,16 @@ public final class GuardedTransaction {
     // Marking first means that a concurrent loss either sees the mark or fails the check.
     committing = true;
     grants.forEach(Grant::markCommit);
-    check();
+    grants.forEach(Grant::check);
   }
 
   /** Records a commit that was not read-only, so that a later loss does not deny it. */
   public synchronized void committedWrites() {
     grants.forEach(Grant::markCommittedWrites);
+  }
+
+  public synchronized boolean hasEnded() {
+    return ended;
   }
 
   public synchronized boolean isCommitting() {

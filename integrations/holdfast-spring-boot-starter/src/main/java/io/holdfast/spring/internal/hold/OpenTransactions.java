@@ -12,8 +12,8 @@ public final class OpenTransactions {
   private final List<GuardedTransaction> open = new CopyOnWriteArrayList<>();
   private final Turns turns = new Turns();
 
-  public GuardedTransaction begin() {
-    var transaction = new GuardedTransaction(this);
+  public GuardedTransaction begin(List<?> connections) {
+    var transaction = new GuardedTransaction(this, connections);
     open.add(transaction);
     return transaction;
   }

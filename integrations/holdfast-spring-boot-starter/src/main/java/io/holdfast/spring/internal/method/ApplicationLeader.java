@@ -80,14 +80,13 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
       return MonoCall.ifGranted(
           new MonoCall.Target(invocation, method, isFenced, properties.leaseTtl()), this::enter);
     }
-    Call outer = CurrentCall.get();
-    Grant grant = enter(outer);
+    Grant grant = enter(CurrentCall.get());
     if (grant == null) {
       return null;
     }
     try {
-      var call = new Call(outer, grant, method, isFenced, InsideAdvice.keepForCaller(grant));
-      return CurrentCall.proceed(call, invocation);
+      return InsideAdvice.run(
+          grant, method, isFenced, call -> CurrentCall.proceed(call, invocation));
     } finally {
       grant.exit();
     }

@@ -8,8 +8,10 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.reactive.TransactionAdvice;
+import io.holdfast.spring.internal.transaction.JdbcConnections;
 import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
-import io.holdfast.spring.internal.transaction.ThreadTransactions;
+import io.holdfast.spring.internal.transaction.LateTransaction;
+import io.holdfast.spring.internal.transaction.ThreadTransaction;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +20,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs directly around an annotated method: inside its transaction, and once for each retry. */
 final class InsideAdvice implements MethodInterceptor {
@@ -37,13 +40,26 @@ final class InsideAdvice implements MethodInterceptor {
     return leader != null && leader.fenced();
   }
 
-  /** Keeps a grant until the caller's transaction ends, and returns that transaction, if any. */
-  static @Nullable GuardedTransaction keepForCaller(Grant grant) {
-    GuardedTransaction callers = Libraries.TRANSACTIONS ? ThreadTransactions.guard() : null;
-    if (callers != null) {
-      callers.keep(grant);
+  /** The part of a blocking call that follows the grant. */
+  interface Body {
+    @Nullable Object run(Call call) throws Throwable;
+  }
+
+  static List<GuardedTransaction> joinable() {
+    return Libraries.TRANSACTIONS ? ThreadTransaction.joinable() : List.of();
+  }
+
+  /**
+   * Runs a blocking call, and keeps its grant until the transactions that it can join have ended.
+   */
+  @SuppressWarnings("try")
+  static @Nullable Object run(Grant grant, Method method, boolean fenced, Body body)
+      throws Throwable {
+    try (var late = Libraries.JDBC ? LateTransaction.begin() : null) {
+      List<GuardedTransaction> callers = joinable();
+      callers.forEach(transaction -> transaction.keep(grant));
+      return body.run(new Call(CurrentCall.get(), grant, method, fenced, callers));
     }
-    return callers;
   }
 
   @Override
@@ -69,13 +85,17 @@ final class InsideAdvice implements MethodInterceptor {
   }
 
   private static void enterTransaction(Call call) {
-    GuardedTransaction transaction = Libraries.TRANSACTIONS ? ThreadTransactions.guard() : null;
-    call.runsIn(transaction);
-    if (transaction != null) {
-      transaction.join(call.grant());
+    if (Libraries.JDBC) {
+      JdbcConnections.requireKnown(call.grant().name());
     }
+    List<GuardedTransaction> transactions = joinable();
+    transactions.forEach(transaction -> transaction.join(call.grant()));
+    // Without a scope, as under JMS, statements may commit at once.
+    boolean scoped =
+        !transactions.isEmpty() && TransactionSynchronizationManager.isActualTransactionActive();
+    call.runsIn(scoped ? transactions.get(0) : null);
     if (call.isFenced()) {
-      JdbcTransactionFence.admit(call.grant(), !call.hasOwnTransaction());
+      JdbcTransactionFence.admit(call.grant(), call);
     }
   }
 }

@@ -6,17 +6,17 @@ import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.CurrentCall;
 import io.holdfast.spring.internal.hold.Grant;
-import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import io.holdfast.spring.internal.hold.Turns;
 import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.store.HoldfastProperties;
-import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
-import io.holdfast.spring.internal.transaction.LoadedEntities;
-import io.holdfast.spring.internal.transaction.ThreadTransactions;
+import io.holdfast.spring.internal.transaction.FlushCheck;
+import io.holdfast.spring.internal.transaction.JdbcConnections;
+import io.holdfast.spring.internal.transaction.ThreadTransaction;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -63,38 +63,51 @@ final class LockInterceptor implements MethodInterceptor {
     }
     Grant shared = OpenTransactions.reenter(key, CurrentCall.get(), openTransactions());
     // A caller's transaction is bound to this thread.
-    if (shared == null
-        && declared.annotation().async()
-        && !(Libraries.TRANSACTIONS && ThreadTransactions.isActive())) {
+    if (shared == null && declared.annotation().async() && InsideAdvice.joinable().isEmpty()) {
       return invokeAsync(invocation, method, requests.acquireAsync(declared, key));
     }
     Grant grant = shared == null ? requests.acquire(declared, key) : shared;
     if (grant == null) {
       return null;
     }
-    var ended = new CompletableFuture<Void>();
-    Call outer = CurrentCall.get();
-    GuardedTransaction callers = InsideAdvice.keepForCaller(grant);
-    var call = new Call(outer, grant, method, fenced, callers);
     try {
-      awaitTurn(Turns.take(key, outer, openTransactions(), ended), key, declared.timeout());
-      grant.check();
-      if (!key.isExclusive() || Call.holding(outer, key) != null) {
-        return proceed(call, invocation);
-      }
-      // What the caller has read so far may predate the previous holder's commit.
-      if (shared == null && callers != null && !fenced && Libraries.JDBC) {
-        JdbcTransactionFence.warnOfSnapshot(grant.name());
-      }
-      return proceedWatchingEntities(call, invocation);
+      return InsideAdvice.run(
+          grant,
+          method,
+          fenced,
+          call -> proceedInTurn(call, key, declared, shared == null, invocation));
     } finally {
-      var unused = call.workEnded().thenAccept(ended::complete);
       grant.exit();
     }
   }
 
+  private static @Nullable Object proceedInTurn(
+      Call call,
+      Grant.Key key,
+      LockDeclaration declared,
+      boolean newLock,
+      MethodInvocation invocation)
+      throws Throwable {
+    var ended = new CompletableFuture<Void>();
+    try {
+      awaitTurn(
+          Turns.take(key, CurrentCall.get(), openTransactions(), ended), key, declared.timeout());
+      call.grant().check();
+      // What the caller has read so far may predate the previous holder's commit.
+      if (newLock && key.isExclusive() && Libraries.JDBC && !call.isFenced()) {
+        JdbcConnections.warnOfSnapshot(key.name());
+      }
+      if (newLock && key.isExclusive() && Libraries.HIBERNATE) {
+        FlushCheck.watch(call.grant());
+      }
+      return proceed(call, invocation);
+    } finally {
+      var unused = call.workEnded().thenAccept(ended::complete);
+    }
+  }
+
   private static @Nullable OpenTransactions openTransactions() {
-    return Libraries.TRANSACTIONS ? ThreadTransactions.open() : null;
+    return Libraries.TRANSACTIONS ? ThreadTransaction.open() : null;
   }
 
   /** Waits for the stage of an earlier call that shares the hold. */
@@ -124,27 +137,6 @@ final class LockInterceptor implements MethodInterceptor {
     return result;
   }
 
-  private static @Nullable Object proceedWatchingEntities(Call call, MethodInvocation invocation)
-      throws Throwable {
-    if (!Libraries.HIBERNATE) {
-      return proceed(call, invocation);
-    }
-    LoadedEntities loaded = LoadedEntities.watch(call.grant().name());
-    Object result;
-    try {
-      result = proceed(call, invocation);
-    } catch (Throwable thrown) {
-      try {
-        loaded.finish();
-      } catch (RuntimeException stale) {
-        thrown.addSuppressed(stale);
-      }
-      throw thrown;
-    }
-    loaded.finish();
-    return result;
-  }
-
   /** Ending the result withdraws a waiting request, but does not end work that has started. */
   private static CompletableFuture<@Nullable Object> invokeAsync(
       MethodInvocation invocation, Method method, CompletableFuture<Grant> request) {
@@ -155,7 +147,7 @@ final class LockInterceptor implements MethodInterceptor {
         request
             .thenCompose(
                 grant -> {
-                  var call = new Call(null, grant, method, false, null);
+                  var call = new Call(null, grant, method, false, List.of());
                   CompletionStage<?> work = result.isDone() ? result : start(call, copy);
                   call.cancelOnLoss(work);
                   return call.exitAfter(work);

@@ -5,7 +5,7 @@ import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.internal.reactive.TransactionAdvice;
 import io.holdfast.spring.internal.store.HoldfastProperties;
-import io.holdfast.spring.internal.transaction.CommitCheck;
+import io.holdfast.spring.internal.transaction.TransactionListener;
 import java.lang.annotation.Annotation;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
@@ -75,8 +75,8 @@ public class MethodConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static CommitCheck holdfastCommitCheck() {
-      return new CommitCheck();
+    static TransactionListener.Installer holdfastCommitCheck() {
+      return new TransactionListener.Installer();
     }
   }
 

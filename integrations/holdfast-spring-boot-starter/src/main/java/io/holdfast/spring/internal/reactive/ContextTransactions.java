@@ -4,14 +4,18 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.support.ResourceHolder;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -33,8 +37,45 @@ final class ContextTransactions {
     }
   }
 
-  /** Starts guarding the pipeline's transaction if necessary. Returns null if there is none. */
+  /** Returns the pipeline's transaction, or null, for a grant that it is about to depend on. */
   static @Nullable GuardedTransaction guard(ContextView context) {
+    GuardedTransaction transaction = follow(context);
+    return transaction == null ? null : use(transaction, context);
+  }
+
+  private static GuardedTransaction use(GuardedTransaction transaction, ContextView context) {
+    context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.use(transaction));
+    return transaction;
+  }
+
+  /** Returns that transaction, and those of other managers that the pipeline can still write in. */
+  static List<GuardedTransaction> joinable(ContextView context) {
+    OpenTransactions open = open(context);
+    List<Object> bound = connections(context);
+    return Stream.concat(
+            Stream.ofNullable(follow(context)),
+            Stream.ofNullable(open)
+                .flatMap(each -> each.list().stream())
+                .filter(each -> !Collections.disjoint(each.connections(), bound)))
+        .distinct()
+        .map(each -> use(each, context))
+        .toList();
+  }
+
+  private static List<Object> connections(ContextView context) {
+    TransactionContext spring = context.getOrDefault(TransactionContext.class, null);
+    if (spring == null) {
+      return List.of();
+    }
+    synchronized (spring) {
+      return spring.getResources().values().stream()
+          .filter(ResourceHolder.class::isInstance)
+          .toList();
+    }
+  }
+
+  /** Returns the pipeline's transaction, or null. Once it is suspended, it takes no callbacks. */
+  static @Nullable GuardedTransaction follow(ContextView context) {
     OpenTransactions open = open(context);
     if (open == null) {
       return null;
@@ -50,7 +91,9 @@ final class ContextTransactions {
           return guard.transaction;
         }
       }
-      var guard = new Guard(open.begin(), manager.isCurrentTransactionReadOnly());
+      var own = new ArrayList<>(connections(context));
+      open.list().forEach(other -> own.removeAll(other.connections()));
+      var guard = new Guard(open.begin(own), manager.isCurrentTransactionReadOnly());
       manager.registerSynchronization(guard);
       context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.add(guard));
       return guard.transaction;
@@ -93,12 +136,18 @@ final class ContextTransactions {
     private void add(Guard guard) {
       guards.removeIf(each -> each.ended);
       guards.add(guard);
+    }
+
+    private void use(GuardedTransaction transaction) {
+      guards.stream()
+          .filter(each -> each.transaction == transaction)
+          .forEach(each -> each.used = true);
       guarded = true;
     }
 
     /** Ends the guards without Spring if necessary, giving a commit in progress time to finish. */
     void cancel() {
-      if (guards.stream().noneMatch(guard -> guard.suspended)) {
+      if (guards.stream().noneMatch(guard -> guard.used && guard.suspended)) {
         return;
       }
       for (Guard guard : guards) {
@@ -112,6 +161,7 @@ final class ContextTransactions {
   private static final class Guard implements TransactionSynchronization {
     private final GuardedTransaction transaction;
     private final boolean readOnly;
+    private volatile boolean used;
     private volatile boolean suspended;
     private volatile boolean detached;
     private volatile boolean ended;

@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.hold.OpenTransactions;
 import io.holdfast.spring.internal.hold.Turns;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,7 @@ public final class MonoCall {
   private final Target target;
   private final ContextView context;
   private final @Nullable Call outer;
-  private final @Nullable GuardedTransaction callers;
+  private final List<GuardedTransaction> callers;
   private final @Nullable OpenTransactions transactions;
 
   /** Ends early if the caller leaves. */
@@ -46,7 +47,7 @@ public final class MonoCall {
     this.target = target;
     this.context = context;
     this.outer = ContextCalls.get(context);
-    this.callers = Libraries.TRANSACTIONS ? ContextTransactions.guard(context) : null;
+    this.callers = Libraries.TRANSACTIONS ? ContextTransactions.joinable(context) : List.of();
     this.transactions = Libraries.TRANSACTIONS ? ContextTransactions.open(context) : null;
   }
 
@@ -138,14 +139,14 @@ public final class MonoCall {
    * @param newLock whether the caller's transaction may predate the previous holder's commit
    */
   private void run(Grant grant, boolean newLock) {
-    if (result.isDone() || (callers != null && !callers.keep(grant))) {
+    if (result.isDone() || !callers.stream().allMatch(caller -> caller.keep(grant))) {
       var unused = grant.exitAsync();
       fail(new CancellationException("the caller's transaction has ended"));
       return;
     }
     var call = new Call(outer, grant, target.method, target.fenced, callers);
     MethodInvocation invocation = ((ProxyMethodInvocation) target.invocation).invocableClone();
-    if (newLock && callers != null && !target.fenced && Libraries.R2DBC) {
+    if (newLock && !callers.isEmpty() && !target.fenced && Libraries.R2DBC) {
       R2dbcTransactionFence.warnOfSnapshot(grant.name(), context);
     }
     CompletableFuture<Object> work =

@@ -8,6 +8,7 @@ import io.r2dbc.spi.ConnectionFactory;
 import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.r2dbc.connection.lookup.AbstractRoutingConnectionFactory;
 import org.springframework.r2dbc.core.DatabaseClient;
 
 /** Looks for the fence's table at start-up. */
@@ -16,10 +17,13 @@ public final class R2dbcFenceSetup {
 
   private R2dbcFenceSetup() {}
 
-  /** Returns empty if one of the application's databases has the table. */
+  /** Returns empty if one of the application's databases has the table, or may have it. */
   public static Optional<MissingTable> check(ListableBeanFactory beans) {
     MissingTable missing = null;
     for (ConnectionFactory database : beans.getBeansOfType(ConnectionFactory.class).values()) {
+      if (database instanceof AbstractRoutingConnectionFactory) {
+        return Optional.empty();
+      }
       String product = database.getMetadata().getName();
       if (!R2dbcTransactionFence.supports(product)) {
         continue;

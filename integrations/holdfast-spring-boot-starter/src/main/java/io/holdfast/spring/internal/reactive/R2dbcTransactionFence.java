@@ -1,9 +1,12 @@
 package io.holdfast.spring.internal.reactive;
 
+import static io.holdfast.locks.internal.rows.FenceRows.NONE;
+
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.fencing.StaleTokenException;
 import io.holdfast.locks.internal.fence.FenceFailures;
+import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.transaction.MySql;
@@ -11,13 +14,11 @@ import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcTimeoutException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.core.DatabaseClient;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -36,8 +37,13 @@ final class R2dbcTransactionFence {
   private final DatabaseClient client;
   private final String product;
   private final TransactionContext transaction;
+  private final Grant grant;
+  private final boolean mayHaveRead;
 
-  private R2dbcTransactionFence(ConnectionFactory database, ContextView context) {
+  private R2dbcTransactionFence(
+      ConnectionFactory database, ContextView context, Grant grant, boolean mayHaveRead) {
+    this.grant = grant;
+    this.mayHaveRead = mayHaveRead;
     this.client = DatabaseClient.create(database);
     this.product = database.getMetadata().getName();
     this.transaction = context.get(TransactionContext.class);
@@ -57,17 +63,16 @@ final class R2dbcTransactionFence {
               || databases.size() != 1
               || !supports(databases.get(0).getMetadata().getName())) {
             throw new IllegalStateException(
-                ("cannot fence '%s': this needs an R2DBC transaction on exactly one PostgreSQL,"
-                        + " MySQL, MariaDB or H2 database; add @Transactional")
+                ("cannot fence '%s': this needs an R2DBC transaction on PostgreSQL, MySQL, MariaDB"
+                        + " or H2, and none on another database; add @Transactional, or end the other")
                     .formatted(grant.name()));
           }
           ConnectionFactory database = databases.get(0);
           if (!guarded.needsFence(database, grant)) {
             return Mono.empty();
           }
-          return new R2dbcTransactionFence(database, context)
-              .write(grant, mayHaveRead)
-              .onErrorMap(failure -> explain(grant.name(), failure))
+          return new R2dbcTransactionFence(database, context, grant, mayHaveRead)
+              .write()
               .then(Mono.fromRunnable(() -> guarded.fenced(database, grant)));
         });
   }
@@ -75,12 +80,11 @@ final class R2dbcTransactionFence {
   /** Warns if an unfenced method may read from the old snapshot of the pipeline's transaction. */
   static void warnOfSnapshot(String lock, ContextView context) {
     TransactionContext spring = context.get(TransactionContext.class);
-    Integer isolation = spring.getCurrentTransactionIsolationLevel();
-    if ((isolation == null || isolation == TransactionDefinition.ISOLATION_REPEATABLE_READ)
-        && !spring.isCurrentTransactionReadOnly()
-        && databases(context).stream()
-            .anyMatch(database -> MySql.is(database.getMetadata().getName()))) {
-      MySql.warnOfSnapshot(lock);
+    if (databases(context).stream().anyMatch(each -> MySql.is(each.getMetadata().getName()))) {
+      MySql.warnOfSnapshot(
+          lock,
+          spring.getCurrentTransactionIsolationLevel(),
+          spring.isCurrentTransactionReadOnly());
     }
   }
 
@@ -94,33 +98,54 @@ final class R2dbcTransactionFence {
     }
   }
 
-  private Mono<Void> write(Grant grant, boolean mayHaveRead) {
-    return lock(grant)
-        .then(read(SELECT + " FOR UPDATE", grant))
-        .flatMap(
-            newest -> {
-              if (newest.isEmpty()) {
-                return execute(INSERT, grant);
-              }
-              if (newest.get().isAfter(grant.token())) {
-                return Mono.error(
-                    new StaleTokenException(
-                        "holdfast_fence " + grant.name(), grant.token(), newest.get()));
-              }
-              Mono<Optional<FencingToken>> snapshot =
-                  mayHaveRead && MySql.is(product) ? read(SELECT, grant) : Mono.just(newest);
-              return snapshot.flatMap(
-                  seen ->
-                      seen.equals(newest)
-                          ? execute(UPDATE, grant)
-                          : Mono.error(
-                              new ConcurrencyFailureException(
-                                  FenceFailures.outdated(grant.name()))));
-            });
+  /** Takes the same steps as {@link FenceRows#admit}. */
+  private Mono<Void> write() {
+    FenceRows rows = grant.rows();
+    Mono<Void> named = lock(rows.name()).flatMap(seen -> store(rows.name(), seen));
+    Mono<Void> own = lock(rows.own()).flatMap(seen -> store(rows.own(), seen));
+    Mono<Void> steps =
+        rows.isDefault()
+            ? named.onErrorResume(
+                StaleTokenException.class,
+                stale ->
+                    isOfOtherBucket(stale.newest())
+                        .flatMap(other -> other ? own : Mono.error(stale)))
+            : lock(rows.name())
+                .flatMap(
+                    seen ->
+                        lock(rows.own()).filter(its -> FenceRows.isOwn(seen, its, grant.token())))
+                .flatMap(its -> named)
+                .then(own);
+    return steps.onErrorMap(this::explain);
   }
 
-  /** Locks the row, inserting it if necessary. Only the database can end a statement's wait. */
-  private Mono<Void> lock(Grant grant) {
+  private Mono<Boolean> isOfOtherBucket(FencingToken token) {
+    return token.incarnation() == grant.token().incarnation()
+        ? Mono.just(false)
+        : client.sql(grant.rows().findOthers("resource", token)).fetch().first().hasElement();
+  }
+
+  /** Replaces the token of a locked row. */
+  private Mono<Void> store(String row, FencingToken newest) {
+    if (newest.isAfter(grant.token())) {
+      return Mono.error(new StaleTokenException("holdfast_fence " + row, grant.token(), newest));
+    }
+    return (mayHaveRead && MySql.is(product) ? read(SELECT, row) : Mono.just(newest))
+        .filter(newest::equals)
+        .switchIfEmpty(
+            Mono.error(() -> new ConcurrencyFailureException(FenceFailures.outdated(row))))
+        .then(execute(UPDATE, row, grant.token()));
+  }
+
+  /** Locks a row, inserting it if necessary, and emits its token. */
+  private Mono<FencingToken> lock(String row) {
+    return upsert(row)
+        .then(read(SELECT + " FOR UPDATE", row))
+        .switchIfEmpty(execute(INSERT, row, NONE).thenReturn(NONE));
+  }
+
+  /** Only the database can end a statement's wait. */
+  private Mono<Void> upsert(String row) {
     long seconds = grant.fenceWait().toSeconds();
     if (MySql.is(product)) {
       return text("SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)")
@@ -131,7 +156,8 @@ final class R2dbcTransactionFence {
                 return client
                     .sql("SET innodb_lock_wait_timeout = " + seconds)
                     .then()
-                    .then(execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", grant))
+                    .then(
+                        execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", row, NONE))
                     .then(reset);
               });
     }
@@ -148,7 +174,8 @@ final class R2dbcTransactionFence {
                           execute(
                               INSERT
                                   + " ON CONFLICT (resource) DO UPDATE SET fence = holdfast_fence.fence",
-                              grant))
+                              row,
+                              NONE))
                       .then(client.sql(limit).bind("time", before).then()));
     }
     // H2 limits the wait of the locking read by itself.
@@ -171,37 +198,31 @@ final class R2dbcTransactionFence {
     return reset;
   }
 
-  private Mono<Void> execute(String sql, Grant grant) {
-    return client
-        .sql(sql)
-        .bind("resource", grant.name())
-        .bind("token", grant.token().toString())
-        .then();
+  private Mono<Void> execute(String sql, String row, FencingToken token) {
+    return client.sql(sql).bind("resource", row).bind("token", token.toString()).then();
   }
 
-  private Mono<Optional<FencingToken>> read(String sql, Grant grant) {
+  private Mono<FencingToken> read(String sql, String key) {
     return client
         .sql(sql)
-        .bind("resource", grant.name())
-        .map(
-            row ->
-                Optional.of(FencingToken.parse(String.valueOf(row.get(0, String.class)).strip())))
-        .one()
-        .defaultIfEmpty(Optional.empty());
+        .bind("resource", key)
+        .map(row -> FencingToken.parse(String.valueOf(row.get(0, String.class)).strip()))
+        .one();
   }
 
   private Mono<String> text(String sql) {
     return client.sql(sql).map(row -> String.valueOf(row.get(0, String.class))).one();
   }
 
-  private static Throwable explain(String resource, Throwable failure) {
+  private Throwable explain(Throwable failure) {
     if (failure.getCause() instanceof R2dbcException cause) {
       if (cause instanceof R2dbcTimeoutException
-          || FenceFailures.isTimeout(cause.getSqlState(), cause.getErrorCode(), true)) {
-        return new CannotAcquireLockException(FenceFailures.timedOut(resource), cause);
+          || FenceFailures.isTimeout(
+              cause.getSqlState(), cause.getErrorCode(), MySql.is(product))) {
+        return new CannotAcquireLockException(FenceFailures.timedOut(grant.name()), cause);
       }
       if (cause.getErrorCode() == FenceFailures.RECORD_CHANGED) {
-        return new ConcurrencyFailureException(FenceFailures.outdated(resource), cause);
+        return new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), cause);
       }
     }
     return failure;

@@ -145,7 +145,9 @@ public final class TransactionAdvice implements BeanPostProcessor {
     Call call = ContextCalls.get(context);
     Call creator = ContextCalls.creator(context);
     GuardedTransaction transaction =
-        call == null && creator == null ? null : ContextTransactions.guard(context);
+        call == null && creator == null
+            ? ContextTransactions.follow(context)
+            : ContextTransactions.guard(context);
     if (transaction != null) {
       transaction.joinAll(call);
       transaction.joinAll(creator);

@@ -1,28 +1,74 @@
 package io.holdfast.spring.internal.transaction;
 
-import jakarta.persistence.PersistenceUnitUtil;
+import static org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer.UNFETCHED_PROPERTY;
+
 import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
+import java.util.Arrays;
 import java.util.Date;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.CacheMode;
+import org.hibernate.FlushMode;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a property as it is stored with the value that a session has read or written. */
-record EntityValues(PersistenceUnitUtil entities) {
+/** Compares an entity's row with the values that a session has read or written. */
+record EntityValues(SessionImplementor session) {
   /** MySQL returns six digits of a float. */
   private static final double FLOAT_ERROR = 1e-5;
 
-  boolean differ(Type type, @Nullable Object stored, @Nullable Object known) {
-    if (type.isCollectionType() || type.isAnyType() || isUnfetched(stored) || isUnfetched(known)) {
+  /** Returns whether a flush would write a column that has changed since the entity was loaded. */
+  boolean overwritesChange(Object entity, EntityEntry entry, int[] dirty) {
+    EntityPersister persister = entry.getPersister();
+    Object[] loaded = entry.getLoadedState();
+    Object[] row = read(entry);
+    Type[] types = persister.getPropertyTypes();
+    IntStream written =
+        entity.getClass().isAnnotationPresent(DynamicUpdate.class)
+            ? Arrays.stream(dirty)
+            : IntStream.range(0, loaded.length);
+    int[] changed =
+        written
+            .filter(
+                i -> persister.getPropertyUpdateability()[i] && differ(types[i], row[i], loaded[i]))
+            .toArray();
+    // A value that differs even between two reads cannot show a change.
+    Object[] again = changed.length == 0 ? row : read(entry);
+    return Arrays.stream(changed).anyMatch(i -> !differ(types[i], row[i], again[i]));
+  }
+
+  /** Reads through a second session in the same transaction. Hibernate reports a deleted row. */
+  private Object[] read(EntityEntry entry) {
+    try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
+      other.setCacheMode(CacheMode.IGNORE);
+      other.setHibernateFlushMode(FlushMode.MANUAL);
+      Object stored = other.find(entry.getPersister().getMappedClass(), entry.getId());
+      var entities = other.unwrap(SessionImplementor.class).getPersistenceContext();
+      Object[] row =
+          stored == null ? null : entities.getEntry(Hibernate.unproxy(stored)).getLoadedState();
+      return row == null ? entry.getLoadedState() : row;
+    }
+  }
+
+  private boolean differ(Type type, @Nullable Object stored, @Nullable Object known) {
+    if (type.isCollectionType()
+        || type.isAnyType()
+        || stored == UNFETCHED_PROPERTY
+        || known == UNFETCHED_PROPERTY) {
       return false;
     }
     if (type instanceof ComponentType embedded) {
@@ -34,21 +80,28 @@ record EntityValues(PersistenceUnitUtil entities) {
       return stored != known;
     }
     if (type.isEntityType()) {
+      var entities = session.getSessionFactory().getPersistenceUnitUtil();
       return !Objects.equals(entities.getIdentifier(stored), entities.getIdentifier(known));
     }
-    return !type.isEqual(stored, known) && !isRounding(stored, known);
-  }
-
-  private static boolean isUnfetched(@Nullable Object value) {
-    return value == LazyPropertyInitializer.UNFETCHED_PROPERTY;
+    try {
+      // The form for Hibernate's cache has converted values, and JSON as text.
+      return !type.isEqual(stored, known)
+          && !alike(
+              type.disassemble(stored, session, null), type.disassemble(known, session, null));
+    } catch (RuntimeException hasNoSuchForm) {
+      return false;
+    }
   }
 
   private static @Nullable Object part(ComponentType type, @Nullable Object value, int index) {
     return value == null ? null : type.getPropertyValue(value, index);
   }
 
-  /** A column may have rounded what the session wrote. */
-  private static boolean isRounding(Object stored, Object known) {
+  /** A column may have rounded or reformatted what the session wrote. */
+  private static boolean alike(@Nullable Object stored, @Nullable Object known) {
+    if (stored instanceof String column && known instanceof String written) {
+      return members(column).equals(members(written));
+    }
     if (stored instanceof BigDecimal column && known instanceof BigDecimal written) {
       return column.subtract(written).abs().compareTo(column.ulp()) < 0;
     }
@@ -56,7 +109,7 @@ record EntityValues(PersistenceUnitUtil entities) {
       return Math.abs(column - written) <= Math.abs(written) * FLOAT_ERROR;
     }
     if (stored instanceof Date column && known instanceof Date written) {
-      return isRounding(instant(column), instant(written));
+      return alike(instant(column), instant(written));
     }
     if (stored instanceof Temporal column
         && known instanceof Temporal written
@@ -68,7 +121,12 @@ record EntityValues(PersistenceUnitUtil entities) {
                   column.getLong(ChronoField.NANO_OF_SECOND) % unit == 0
                       && error.compareTo(Duration.ofNanos(unit)) < 0);
     }
-    return false;
+    return Objects.deepEquals(stored, known);
+  }
+
+  /** Databases pad text, and change the spacing of JSON and the order of its members. */
+  private static List<String> members(String text) {
+    return Arrays.stream(text.replaceAll("\\s", "").split("[{},\\[\\]]", -1)).sorted().toList();
   }
 
   @SuppressWarnings("JavaUtilDate") // An entity may use that type.

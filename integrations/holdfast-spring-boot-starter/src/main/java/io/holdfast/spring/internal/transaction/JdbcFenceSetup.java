@@ -14,7 +14,7 @@ public final class JdbcFenceSetup {
 
   private JdbcFenceSetup() {}
 
-  /** Returns empty if one of the application's databases has the table. */
+  /** Returns empty if one of the application's databases has the table, or may have it. */
   public static Optional<MissingTable> check(ListableBeanFactory beans) {
     String problem = "there is no DataSource bean";
     String create = FenceTable.CREATE;
@@ -32,6 +32,8 @@ public final class JdbcFenceSetup {
         return Optional.empty();
       } catch (SQLException e) {
         problem = String.valueOf(e.getMessage());
+      } catch (RuntimeException needsRoutingKey) {
+        return Optional.empty();
       }
     }
     return Optional.of(new MissingTable(problem, create));

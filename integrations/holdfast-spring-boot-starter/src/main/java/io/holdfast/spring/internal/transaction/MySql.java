@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.sql.Connection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,17 +37,15 @@ public final class MySql {
     }
   }
 
-  static boolean hasWarnedOfSnapshot() {
-    return warnedOfSnapshots.get();
-  }
-
   /** Without a fence, a call that reads old rows looks like a correct one, so none is refused. */
-  public static void warnOfSnapshot(String lock) {
-    if (warnedOfSnapshots.compareAndSet(false, true)) {
+  public static void warnOfSnapshot(String lock, @Nullable Integer isolation, boolean readOnly) {
+    if ((isolation == null || isolation == Connection.TRANSACTION_REPEATABLE_READ)
+        && !readOnly
+        && warnedOfSnapshots.compareAndSet(false, true)) {
       log.warn(
-          "Lock '{}' was taken inside a REPEATABLE READ transaction. If that has read anything, the"
-              + " method sees old rows and can lose updates. Set fenced = true, take the lock before"
-              + " the transaction begins, or use READ COMMITTED",
+          "Lock '{}' was taken inside a transaction. On MySQL and MariaDB at REPEATABLE READ, if"
+              + " that has read anything, the method sees old rows and can lose updates. Set fenced"
+              + " = true, take the lock before the transaction begins, or use READ COMMITTED",
           lock);
     }
   }

@@ -1,0 +1,161 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.Libraries;
+import io.holdfast.spring.internal.hold.OpenTransactions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** A transaction that Spring has bound to this thread, from its begin to its last callback. */
+public final class ThreadTransaction implements TransactionSynchronization {
+  /** Innermost first. */
+  private static final ThreadLocal<List<ThreadTransaction>> OPEN =
+      ThreadLocal.withInitial(ArrayList::new);
+
+  final GuardedTransaction guard;
+
+  /** Null if no {@link TransactionListener} saw the transaction begin. */
+  final @Nullable TransactionExecution execution;
+
+  /** Why Hibernate's flush failed the commit. Spring would report only a wrapper. */
+  @Nullable RuntimeException refusal;
+
+  /** Whether the commit or rollback is over, and whether it left the connection clean. */
+  volatile boolean finished;
+
+  boolean clean;
+  private final @Nullable Object manager;
+  private boolean hasScope;
+
+  ThreadTransaction(
+      @Nullable Object manager, @Nullable TransactionExecution execution, List<?> connections) {
+    OpenTransactions others = open();
+    this.guard = (others == null ? new OpenTransactions() : others).begin(connections);
+    this.manager = manager;
+    this.execution = execution;
+    all().add(0, this);
+  }
+
+  static ThreadTransaction begin(Object manager, TransactionExecution execution) {
+    List<?> connections = Libraries.JDBC ? JdbcConnections.of(execution) : List.of();
+    return new ThreadTransaction(manager, execution, connections).register();
+  }
+
+  private ThreadTransaction register() {
+    hasScope = TransactionSynchronizationManager.isSynchronizationActive();
+    if (hasScope) {
+      TransactionSynchronizationManager.registerSynchronization(this);
+    }
+    return this;
+  }
+
+  static List<ThreadTransaction> all() {
+    OPEN.get()
+        .removeIf(
+            each -> each.execution == null ? each.guard.hasEnded() : each.execution.isCompleted());
+    return OPEN.get();
+  }
+
+  static Optional<ThreadTransaction> of(TransactionExecution execution) {
+    return all().stream().filter(each -> each.execution == execution).findFirst();
+  }
+
+  /** Returns this thread's transactions, or null if there are none. */
+  public static @Nullable OpenTransactions open() {
+    return all().isEmpty() ? null : all().get(0).guard.owner();
+  }
+
+  /** Returns the transactions that code on this thread can write in now, innermost first. */
+  public static List<GuardedTransaction> joinable() {
+    // A transaction of JTA's own, or of a manager that is no bean, shows only by its scope.
+    if (TransactionSynchronizationManager.isActualTransactionActive()
+        && TransactionSynchronizationManager.isSynchronizationActive()
+        && all().stream().noneMatch(ThreadTransaction::isInScope)) {
+      List<?> unknown = Libraries.JDBC ? JdbcConnections.unknown() : List.of();
+      if (!unknown.isEmpty() || all().stream().noneMatch(ThreadTransaction::isBound)) {
+        new ThreadTransaction(null, null, unknown).register();
+      }
+    }
+    return all().stream()
+        .filter(each -> !each.finished && each.isBound())
+        .map(each -> each.guard)
+        .toList();
+  }
+
+  /** Returns false while the transaction is suspended. */
+  boolean isBound() {
+    if (!guard.connections().isEmpty()) {
+      return !Collections.disjoint(
+          guard.connections(), TransactionSynchronizationManager.getResourceMap().values());
+    }
+    List<ThreadTransaction> inner = OPEN.get().subList(0, OPEN.get().indexOf(this));
+    return inner.isEmpty()
+        ? !hasScope || isInScope()
+        : inner.stream().noneMatch(each -> each.manager == manager);
+  }
+
+  private boolean isInScope() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.getSynchronizations().contains(this);
+  }
+
+  /** Learns of the end before any listener, unless this has to make the last check. */
+  @Override
+  public int getOrder() {
+    return execution == null ? LOWEST_PRECEDENCE : HIGHEST_PRECEDENCE;
+  }
+
+  @Override
+  public void beforeCommit(boolean readOnly) {
+    if (execution == null) {
+      guard.awaitCommit();
+    }
+  }
+
+  @Override
+  public void beforeCompletion() {
+    if (Libraries.HIBERNATE && guard.hasGrants()) {
+      FlushCheck.install();
+    }
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    guard.forgetFences();
+  }
+
+  @Override
+  public void afterCommit() {
+    finished = true;
+    clean = true;
+    if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      guard.committedWrites();
+    }
+  }
+
+  @Override
+  public void afterCompletion(int status) {
+    finished = true;
+    clean = status != STATUS_UNKNOWN;
+    guard.end().forEach(Grant::exit);
+  }
+
+  /** Ends the transaction also if it has no scope, as with JMS. */
+  void end(boolean committed) {
+    if (committed) {
+      afterCommit();
+    }
+    afterCompletion(STATUS_UNKNOWN);
+    OPEN.get().remove(this);
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.holdfast.spring.database;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.election.Elections;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.fencing.FenceTable;
+import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.spring.CurrentTransaction;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import reactor.core.publisher.Mono;
+
+/** Holds of one name from several buckets, beside instances that know only the named row. */
+@Timeout(60)
+class BucketsTest {
+  private static final Duration WAIT = Duration.ofMinutes(1);
+  private static Locks newer;
+  private static Locks newest;
+
+  @BeforeAll
+  static void createBucketsInOrder() throws Exception {
+    newer = Locks.on(Bank.STORE, options -> options.bucket("newer"));
+    newest = Locks.on(Bank.STORE, options -> options.bucket("newest"));
+    for (Locks bucket : List.of(Bank.LOCKS, newer, newest)) {
+      bucket.mutex("first").acquire(WAIT).close();
+    }
+  }
+
+  @AfterAll
+  static void close() {
+    newer.close();
+    newest.close();
+  }
+
+  private static FencingToken write(Access access, Locks bucket, String name) throws Exception {
+    try (Hold hold = bucket.mutex(name).acquire(WAIT)) {
+      write(access, hold).block();
+      return hold.token();
+    }
+  }
+
+  private static Mono<Void> write(Access access, Hold hold) {
+    return access.transaction(access.fence(hold));
+  }
+
+  /** Earlier releases made this call for a hold of any bucket. */
+  private static void writeAsOldInstance(String row, FencingToken token) throws SQLException {
+    try (var connection = Bank.SQL.getDataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      FenceTable.admit(connection, row, token);
+      connection.commit();
+    }
+  }
+
+  private static FencingToken shift(FencingToken token, int revisions) {
+    return new FencingToken(token.incarnation(), token.revision() + revisions);
+  }
+
+  private static FencingToken stored(String row) {
+    return FencingToken.parse(
+        Bank.SQL.queryForObject(
+            "SELECT fence FROM holdfast_fence WHERE resource = ?", String.class, row));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JDBC", "R2DBC"})
+  void shouldRejectOnlyTheOlderTokensOfTheSameBucket(Access access) throws Exception {
+    List<Locks> buckets = List.of(Bank.LOCKS, newer, newest);
+    for (String order : List.of("012", "021", "102", "120", "201", "210")) {
+      String name = "order:" + access + order;
+      for (char bucket : (order + order).toCharArray()) {
+        write(access, buckets.get(bucket - '0'), name);
+      }
+      for (Locks bucket : buckets) {
+        try (Hold hold = bucket.mutex(name).acquire(WAIT)) {
+          write(access, hold).block();
+          // A successor has written wherever this hold does.
+          Bank.SQL.update(
+              "UPDATE holdfast_fence SET fence = ? WHERE fence = ?",
+              shift(hold.token(), 1).toString(),
+              hold.token().toString());
+          assertThrows(StaleTokenException.class, write(access, hold)::block);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JDBC", "R2DBC"})
+  void shouldFenceAndBeFencedByAnOldInstance(Access access) throws Exception {
+    String name = "upgrade:" + access;
+    try (Hold hold = newer.mutex(name).acquire(WAIT)) {
+      write(access, hold).block();
+      assertThrows(
+          StaleTokenException.class, () -> writeAsOldInstance(name, shift(hold.token(), -1)));
+
+      writeAsOldInstance(name, shift(hold.token(), 1));
+      assertThrows(StaleTokenException.class, write(access, hold)::block);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JDBC", "R2DBC"})
+  void shouldLeaveTheRowOfAnotherBucketUnchanged(Access access) throws Exception {
+    String name = "other:" + access;
+    FencingToken lock = write(access, Bank.LOCKS, name);
+
+    FencingToken partition = write(access, newer, name);
+
+    assertEquals(lock, stored(name));
+    assertEquals(partition, stored("holdfast.bucket:newer/" + name));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JDBC", "R2DBC"})
+  void shouldKeepTheNamedRowWhenTheBucketGetsANewIncarnation(Access access) throws Exception {
+    String name = "restored:" + access;
+    writeAsOldInstance(name, new FencingToken(1, 7));
+    writeAsOldInstance("holdfast.bucket:newer/" + name, new FencingToken(1, 5));
+
+    assertEquals(write(access, newer, name), stored(name));
+  }
+
+  @Test
+  void shouldFenceTheLongestNameInAnyBucket() throws Exception {
+    String name = "n".repeat(200);
+    assertEquals(write(Access.JDBC, newer, name), stored(name));
+  }
+
+  @Test
+  void shouldSeparateTheElectionsOfDifferentBuckets() throws Exception {
+    for (String bucket : List.of("newest", "newer")) {
+      try (var elections = Elections.on(Bank.STORE, options -> options.bucket(bucket));
+          var term = elections.election("board").campaign(Bytes.EMPTY)) {
+        Access.JDBC.methods().transaction(() -> CurrentTransaction.fence(term));
+        assertEquals(
+            term.epoch(), stored("holdfast.bucket:" + bucket + "/holdfast.election:board"));
+      }
+    }
+  }
+}

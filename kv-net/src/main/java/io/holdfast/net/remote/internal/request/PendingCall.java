@@ -59,6 +59,9 @@ final class PendingCall implements Overdue.Renewal {
   /** Whether the next attempt waits for the earlier writes to finish. */
   private boolean held;
 
+  /** Whether the last attempt was refused because the server's disk is full. */
+  private boolean noSpace;
+
   private boolean backingOff;
   private boolean existenceChecked;
   private @Nullable WireError lastError;
@@ -251,12 +254,15 @@ final class PendingCall implements Overdue.Renewal {
       return true;
     }
     if (left() <= 0) {
-      var timeout = Duration.ofMillis(Math.round((deadlineNanos - startedNanos) / 1e6));
+      var timeout = Duration.ofMillis(Math.round(total() / 1e6));
       finish(unanswered("no answer within " + DurationText.display(timeout)));
     } else if (superseded && attempts > 0 && isRefusedForOverload()) {
       finish(unanswered("refused, and not sent again after a later write to its key"));
     } else if (order != null && isTooLateToQueue(clock.nanos())) {
       finish(unanswered("refused"));
+    } else if (order != null && order.hasSeveral() && lacksSpace() && left() <= total() / 2) {
+      // A later write may be the delete that frees space, and needs the rest of its own timeout.
+      finish(unanswered("refused, and not sent again because later writes are waiting"));
     }
     return outcome.isDone();
   }
@@ -296,6 +302,7 @@ final class PendingCall implements Overdue.Renewal {
   private void send(Transport.Outgoing message) {
     backingOff = false;
     held = false;
+    noSpace = false;
     subject = message.subject();
     sentNanos = clock.nanos();
     int attempt = ++attempts;
@@ -360,6 +367,7 @@ final class PendingCall implements Overdue.Renewal {
   private void refused(int attempt, WireError error) {
     undecided--;
     lastError = error;
+    noSpace = WireErrors.isDiskFull(error);
     retry(attempt);
     if (isTooLateToQueue(dueNanos)) {
       finish(unanswered("refused"));
@@ -372,13 +380,18 @@ final class PendingCall implements Overdue.Renewal {
     }
   }
 
+  /** Returns whether a full disk has refused this write, which has had no effect. */
+  boolean lacksSpace() {
+    return noSpace && undecided == 0;
+  }
+
   private boolean isRefusedForOverload() {
     return undecided == 0 && lastError != null && WireErrors.isOverload(lastError);
   }
 
   /** An ordinary write that entered a busy server's queue then could time out in it, undecided. */
   private boolean isTooLateToQueue(long thenNanos) {
-    long needed = Math.min((deadlineNanos - startedNanos) / 2, BUSY_WRITE_NANOS);
+    long needed = Math.min(total() / 2, BUSY_WRITE_NANOS);
     return isRefusedForOverload()
         && call.lane() != Call.Lane.RESERVED
         && call.writeBytes() >= 0
@@ -425,8 +438,12 @@ final class PendingCall implements Overdue.Renewal {
     }
     held = false;
     backingOff = true;
-    long pauseMillis = backoff.apply(++retries);
-    dueIn(Math.min(Math.max(1, left()), pauseMillis * 1_000_000));
+    long pause = backoff.apply(++retries) * 1_000_000;
+    if (order != null && order.waitsForSpace()) {
+      // A long pause would use up the time that giveUp() leaves to a delete.
+      pause = Math.min(pause, total() / 10);
+    }
+    dueIn(Math.min(Math.max(1, left()), pause));
   }
 
   private void dueIn(long nanos) {
@@ -437,6 +454,10 @@ final class PendingCall implements Overdue.Renewal {
 
   private boolean canRetry() {
     return call.effect() != Call.Effect.ONCE || undecided == 0;
+  }
+
+  private long total() {
+    return deadlineNanos - startedNanos;
   }
 
   private long left() {

@@ -115,6 +115,11 @@ public final class WireErrors {
     return error.errCode() == 20010 || error.errCode() == 10167;
   }
 
+  /** Returns whether a full disk refused a write. That has no code of its own. */
+  static boolean isDiskFull(WireError error) {
+    return error.description().contains("the disk has no space");
+  }
+
   /** Returns whether the server reported an unknown outcome. */
   public static boolean isIndeterminate(WireError error) {
     return error.errCode() == 20009;

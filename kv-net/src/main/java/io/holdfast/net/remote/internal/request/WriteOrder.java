@@ -60,6 +60,15 @@ final class WriteOrder implements Executor {
     return !unfinished.isEmpty() && unfinished.iterator().next().equals(write);
   }
 
+  boolean hasSeveral() {
+    return unfinished.size() > 1;
+  }
+
+  /** Returns whether a full disk has refused the oldest write. */
+  boolean waitsForSpace() {
+    return !unfinished.isEmpty() && unfinished.iterator().next().lacksSpace();
+  }
+
   /** Holds back new writes until the next {@link #restart}. */
   void interrupt(@Nullable WireError error) {
     broken = true;

@@ -20,6 +20,7 @@ import io.holdfast.net.remote.internal.request.Call.Effect;
 import io.holdfast.net.remote.internal.request.Call.Lane;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,7 @@ class RequesterTest {
       "{\"error\":{\"code\":503,\"err_code\":20008,\"description\":\"no leader\"}}";
   private static final String BUSY =
       "{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}";
+  private static final String FULL = PASSING.replace("no leader", "the disk has no space");
   private static final String UNKNOWN =
       "{\"error\":{\"code\":504,\"err_code\":20009,\"description\":\"who knows\"}}";
 
@@ -455,6 +457,30 @@ class RequesterTest {
     scheduler.advance(Duration.ZERO);
 
     assertEquals(before, subjects().subList(20, link.sent.size()));
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldNotLetWritesThatAFullDiskRefusesStarveADelete() {
+    var puts = new ArrayList<CompletionStage<Reply>>();
+    var deletes = new ArrayList<CompletionStage<Reply>>();
+    boolean broken = false;
+    int answered = 0;
+    for (int tick = 1; tick <= 900; tick++) {
+      if (tick <= 200) {
+        (tick % 7 == 0 ? deletes : puts).add(put(tick, "key" + tick));
+      }
+      for (int arrived = link.sent.size(); answered < arrived; answered++) {
+        String subject = link.sent.get(answered).subject();
+        boolean delete = Integer.parseInt(subject.substring(0, subject.indexOf(' '))) % 7 == 0;
+        broken = !delete || (broken && !subject.endsWith(" after 0"));
+        link.answer(answered, !delete ? FULL : broken ? PASSING : "{}");
+      }
+      scheduler.advance(Duration.ofMillis(10));
+    }
+
+    deletes.forEach(delete -> assertTrue(join(delete).error().isEmpty()));
+    puts.forEach(put -> failure(UnavailableException.class, put));
   }
 
   private record Numbered(long number) implements Call.Link {

@@ -958,6 +958,7 @@
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/jmh-classes</outputDirectory>
                   <generatedTestSourcesDirectory>${project.build.directory}/generated-jmh-sources</generatedTestSourcesDirectory>
+                  <compilerId>javac</compilerId>
                   <compilerArgs combine.self="override"/>
                   <annotationProcessorPaths combine.self="override">
                     <path>

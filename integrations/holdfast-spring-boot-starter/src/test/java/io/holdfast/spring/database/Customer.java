@@ -9,6 +9,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
+import jakarta.persistence.PostLoad;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
@@ -42,6 +43,11 @@ abstract class Customer {
 
   int total() {
     return points + stamps + wallet.coins + profile.visits;
+  }
+
+  @PostLoad
+  void loaded() {
+    Scenario.note("loaded");
   }
 
   @PreUpdate

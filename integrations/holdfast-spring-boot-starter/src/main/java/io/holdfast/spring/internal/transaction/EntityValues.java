@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import static org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer.UNFETCHED_PROPERTY;
 
 import java.math.BigDecimal;
+import java.sql.Connection;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,15 +13,16 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.hibernate.CacheMode;
-import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
-import org.hibernate.Session;
+import org.hibernate.StatelessSession;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
@@ -35,7 +37,8 @@ record EntityValues(SessionImplementor session) {
   boolean overwritesChange(Object entity, EntityEntry entry, int[] dirty) {
     EntityPersister persister = entry.getPersister();
     Object[] loaded = entry.getLoadedState();
-    Object[] row = read(entry);
+    Supplier<Object[]> read = () -> session.doReturningWork(connection -> read(entry, connection));
+    Object[] row = read.get();
     Type[] types = persister.getPropertyTypes();
     IntStream written =
         entity.getClass().isAnnotationPresent(DynamicUpdate.class)
@@ -47,20 +50,26 @@ record EntityValues(SessionImplementor session) {
                 i -> persister.getPropertyUpdateability()[i] && differ(types[i], row[i], loaded[i]))
             .toArray();
     // A value that differs even between two reads cannot show a change.
-    Object[] again = changed.length == 0 ? row : read(entry);
+    Object[] again = changed.length == 0 ? row : read.get();
     return Arrays.stream(changed).anyMatch(i -> !differ(types[i], row[i], again[i]));
   }
 
-  /** Reads through a second session in the same transaction. Hibernate reports a deleted row. */
-  private Object[] read(EntityEntry entry) {
-    try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
-      other.setCacheMode(CacheMode.IGNORE);
-      other.setHibernateFlushMode(FlushMode.MANUAL);
-      Object stored = other.find(entry.getPersister().getMappedClass(), entry.getId());
-      var entities = other.unwrap(SessionImplementor.class).getPersistenceContext();
-      Object[] row =
-          stored == null ? null : entities.getEntry(Hibernate.unproxy(stored)).getLoadedState();
-      return row == null ? entry.getLoadedState() : row;
+  /** Reads the row in the same transaction. Hibernate itself reports a deleted row. */
+  private Object[] read(EntityEntry entry, Connection connection) {
+    EntityPersister persister = entry.getPersister();
+    // A stateless session runs none of the application's callbacks, such as @PostLoad.
+    var options = session.getSessionFactory().withStatelessOptions().connection(connection);
+    try (StatelessSession other =
+        options.tenantIdentifier(session.getTenantIdentifierValue()).openStatelessSession()) {
+      // Hibernate 7 would use its cache, and Hibernate 6 has no mode to set.
+      if (other instanceof SharedSessionContractImplementor cached
+          && cached.getCacheMode() != CacheMode.IGNORE) {
+        cached.setCacheMode(CacheMode.IGNORE);
+      }
+      Object stored = other.get(persister.getEntityName(), entry.getId());
+      return stored == null
+          ? entry.getLoadedState()
+          : persister.getValues(Hibernate.unproxy(stored));
     }
   }
 

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One client has more leases than the store can renew every third of their TTL. */
+@Tag("extended")
 class RenewalBacklogTest {
   /** The client would send 1,200 renewals a second, and needs about 450 to lose no lease. */
   private static final int LEASES = 4000;

@@ -2,6 +2,7 @@ package registry;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -22,14 +23,25 @@ record Registries(
 
     RegistryService.check(
         lock.tryLock(Duration.ofSeconds(5), Duration.ofSeconds(2)), "the lock is free");
-    CompletableFuture.runAsync(() -> renewable.renewLock("report", Duration.ofMinutes(1))).join();
+    Runnable renewal = () -> renewable.renewLock("report", Duration.ofMinutes(1));
+    if (renewable instanceof JdbcLockRegistry) {
+      renewal.run(); // Unlike Redis's registry and Holdfast's, it renews only on the holding thread.
+    } else {
+      CompletableFuture.runAsync(renewal).join();
+      keepWithARenewalScheduler();
+    }
+    Thread.sleep(2_500);
+    // Throws if the first TTL still applied.
+    lock.unlock();
+  }
+
+  private void keepWithARenewalScheduler() throws InterruptedException {
     renewable.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
     DistributedLock renewed = plain.obtain("import");
     renewed.lock(Duration.ofSeconds(1));
     renewable.setRenewalTaskScheduler(null);
     Thread.sleep(2_500);
-    // Each throws if its first TTL still applied.
+    // Throws if the TTL applied.
     renewed.unlock();
-    lock.unlock();
   }
 }

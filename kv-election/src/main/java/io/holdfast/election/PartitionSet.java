@@ -19,10 +19,75 @@ public interface PartitionSet {
   PartitionSet as(String member, Duration restartDelay);
 
   /**
-   * Starts a worker in the background. It receives an even share of the partitions, and runs {@code
-   * task} on a thread of its own for each one. The first share arrives once no worker has joined
-   * for 3 seconds, or less with a short lease TTL, so that processes that start together cause one
-   * assignment.
+   * Returns a set whose tasks get another time to stop. A task that is still running that long
+   * after the request is interrupted, and then again at the same interval. Defaults to the lease
+   * TTL.
+   *
+   * @param period the grace period; 1 ms to one day
+   * @return the set
+   * @throws io.holdfast.kv.InvalidArgumentException if the period is invalid
+   */
+  default PartitionSet gracePeriod(Duration period) {
+    throw new UnsupportedOperationException("this set has no grace period");
+  }
+
+  /**
+   * Returns a set whose worker runs at most this many calls of a {@linkplain #repeat repeated task}
+   * at once. Partitions take turns. Defaults to 32.
+   *
+   * @param calls the limit; at least 1
+   * @return the set
+   * @throws io.holdfast.kv.InvalidArgumentException if the limit is invalid
+   */
+  default PartitionSet maxConcurrentCalls(int calls) {
+    throw new UnsupportedOperationException("this set cannot repeat a task");
+  }
+
+  /**
+   * Calls {@link #repeat(Duration, RepeatedTask)} with an idle pause of one second.
+   *
+   * @param task one batch of the work on a partition
+   * @return the worker
+   * @throws io.holdfast.kv.UnavailableException if the client is closed
+   */
+  default PartitionWorker repeat(RepeatedTask task) {
+    return repeat(Duration.ofSeconds(1), task);
+  }
+
+  /**
+   * Starts a worker in the background. It receives an even share of the partitions, and calls
+   * {@code task} repeatedly for each one. A partition moves between calls. A call is interrupted
+   * only if the hold is lost, or if it delays a move by more than the {@linkplain #gracePeriod
+   * grace period}.
+   *
+   * <p>The first share arrives once no worker has joined for 3 seconds, or less with a short lease
+   * TTL, so that processes that start together cause one assignment.
+   *
+   * @param idlePause the pause after a call that had nothing to do; 1 ms to one day
+   * @param task one batch of the work on a partition
+   * @return the worker
+   * @throws io.holdfast.kv.InvalidArgumentException if the pause is invalid
+   * @throws io.holdfast.kv.UnavailableException if the client is closed
+   */
+  default PartitionWorker repeat(Duration idlePause, RepeatedTask task) {
+    throw new UnsupportedOperationException("this set cannot repeat a task");
+  }
+
+  /**
+   * Starts a worker as {@link #repeat(Duration, RepeatedTask)} does, but runs {@code task} on a
+   * thread of its own for each partition, until it is asked to stop.
+   *
+   * @param task the work on one partition
+   * @return the worker
+   * @throws io.holdfast.kv.UnavailableException if the client is closed
+   */
+  default PartitionWorker runUntilStopped(StoppableTask task) {
+    throw new UnsupportedOperationException("this set cannot ask a task to stop");
+  }
+
+  /**
+   * Starts a worker as {@link #runUntilStopped} does, but stops a task by interrupting it
+   * immediately.
    *
    * @param task the work on one partition
    * @return the worker

@@ -7,8 +7,9 @@ import io.holdfast.locks.Hold;
 public interface PartitionTask {
   /**
    * Works on a partition until the thread is interrupted. If the partition is moving or the worker
-   * is closing, the hold stays valid until this method returns, so the task can save its progress.
-   * If the hold is lost, the thread is interrupted too.
+   * is closing, the next owner starts after this method has returned. If the hold is lost, the
+   * thread is interrupted too. Blocking calls fail on an interrupted thread, so a task that saves
+   * its progress should be a {@link StoppableTask}.
    *
    * <p>A task that returns or throws without an interrupt runs again under the same hold, after a
    * pause that grows from 1% of the lease TTL to the full TTL.

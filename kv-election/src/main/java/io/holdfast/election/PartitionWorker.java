@@ -14,6 +14,11 @@ public interface PartitionWorker extends AutoCloseable {
   /** {@return the name given to {@link PartitionSet#as}, or else a random ID} */
   String id();
 
+  /** {@return the name of the set} */
+  default String set() {
+    throw new UnsupportedOperationException("this worker does not know its set's name");
+  }
+
   /** {@return the partitions that this worker owns at this moment, sorted by name} */
   Set<String> owned();
 
@@ -26,8 +31,8 @@ public interface PartitionWorker extends AutoCloseable {
   void add(String partition);
 
   /**
-   * Makes this worker forget a partition, and interrupts its task here. It moves to another worker
-   * that still knows it. Idempotent.
+   * Makes this worker forget a partition, and stops its task here. It moves to another worker that
+   * still knows it. Idempotent.
    *
    * @param partition the partition's name
    */
@@ -42,7 +47,7 @@ public interface PartitionWorker extends AutoCloseable {
   void update(Collection<String> partitions);
 
   /**
-   * Leaves the set and interrupts the tasks. Each partition moves when its task has returned.
+   * Leaves the set and stops the tasks. Each partition moves when its task has returned.
    * Idempotent.
    *
    * @return a future that completes when all partitions are released

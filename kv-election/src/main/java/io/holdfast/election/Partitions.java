@@ -10,6 +10,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,8 +63,8 @@ public interface Partitions extends AutoCloseable {
   }
 
   /**
-   * Creates a client that uses the scheduler of {@code options}. Each task occupies one of its
-   * threads.
+   * Creates a client that uses the scheduler of {@code options}. Each running task occupies one of
+   * its threads.
    *
    * @param store the store that the processes share
    * @param options the client's options; the bucket defaults to {@link #BUCKET}
@@ -86,6 +87,11 @@ public interface Partitions extends AutoCloseable {
    * @throws io.holdfast.kv.InvalidArgumentException if a name is invalid, or there are too many
    */
   PartitionSet of(String set, Collection<String> partitions);
+
+  /** {@return this client's workers that have not finished closing, sorted by set} */
+  default List<PartitionWorker> workers() {
+    throw new UnsupportedOperationException("this client cannot list its workers");
+  }
 
   /**
    * Reads the owner of a partition. Any process can ask, also one without a worker.

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
@@ -19,8 +21,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -71,12 +75,7 @@ class PartitionTaskTest {
             });
 
     var closed = first.closeAsync();
-    try (var locks = Locks.on(store, options -> options.bucket(Partitions.BUCKET))) {
-      Eventually.until(
-          Duration.ofSeconds(30),
-          "the second worker waits",
-          () -> !locks.statusAsync("tenants/acme").join().waiters().isEmpty());
-    }
+    awaitSuccessor();
     mayReturn.countDown();
 
     assertEquals("first returns, held: true", events.take());
@@ -120,6 +119,101 @@ class PartitionTaskTest {
   }
 
   @Test
+  void shouldLetACallFinishBeforeItsPartitionMoves() throws Exception {
+    var mayReturn = new CountDownLatch(1);
+    var worker =
+        set.repeat(
+            (tenant, hold) -> {
+              events.add("call");
+              mayReturn.await();
+              events.add("held: " + hold.held());
+              return true;
+            });
+    assertEquals("call", events.take());
+    assertEquals(List.of(worker), partitions.workers());
+
+    var closed = worker.closeAsync();
+    set.run((tenant, hold) -> awaitInterrupt());
+    awaitSuccessor();
+    mayReturn.countDown();
+
+    closed.get();
+    assertEquals(List.of("held: true"), List.copyOf(events));
+  }
+
+  private void awaitSuccessor() throws Exception {
+    try (var locks = Locks.on(store, options -> options.bucket(Partitions.BUCKET))) {
+      Eventually.until(
+          Duration.ofSeconds(30),
+          "the second worker waits",
+          () -> !locks.statusAsync("tenants/acme").join().waiters().isEmpty());
+    }
+  }
+
+  @Test
+  void shouldInterruptAnOverdueCallUntilItReturns() throws Exception {
+    var worker =
+        set.gracePeriod(Duration.ofMillis(20))
+            .repeat(
+                (tenant, hold) -> {
+                  events.add("call");
+                  awaitInterrupt();
+                  awaitInterrupt();
+                  awaitInterrupt();
+                  return events.add("returns");
+                });
+    assertEquals("call", events.take());
+
+    worker.closeAsync().get();
+
+    assertEquals(List.of("returns"), List.copyOf(events));
+  }
+
+  @Test
+  void shouldShareABoundedPoolAmongBusyPartitions() throws Exception {
+    var names = IntStream.range(0, 50).mapToObj(i -> "p" + i).toList();
+    var active = new AtomicInteger();
+    var most = new AtomicInteger();
+    var full = new CountDownLatch(3);
+    var calls = new ConcurrentHashMap<String, Integer>();
+    partitions
+        .of("many", names)
+        .maxConcurrentCalls(3)
+        .repeat(
+            Duration.ofDays(1),
+            (partition, hold) -> {
+              most.accumulateAndGet(active.incrementAndGet(), Math::max);
+              full.countDown();
+              full.await();
+              active.decrementAndGet();
+              return calls.merge(partition, 1, Integer::sum) < 20;
+            });
+
+    Eventually.until(
+        Duration.ofSeconds(30),
+        "each partition runs until it is idle",
+        () -> names.stream().allMatch(name -> calls.getOrDefault(name, 0) == 20));
+    assertEquals(3, most.get());
+  }
+
+  @Test
+  void shouldLetAStoppingTaskSaveThroughTheStore() throws Exception {
+    var positions = store.openOrCreateBucket(BucketConfig.of("positions"));
+    var worker =
+        set.runUntilStopped(
+            (tenant, hold, stop) -> {
+              events.add("runs");
+              Eventually.until(Duration.ofSeconds(30), "it is asked to stop", stop::requested);
+              positions.put(tenant, Bytes.utf8("held: " + hold.held()));
+            });
+    assertEquals("runs", events.take());
+
+    worker.closeAsync().get();
+
+    assertEquals("held: true", positions.get("acme").orElseThrow().value().utf8());
+  }
+
+  @Test
   void shouldLetATaskCloseItsOwnWorker() throws Exception {
     var worker = new CompletableFuture<PartitionWorker>();
     worker.complete(
@@ -142,6 +236,9 @@ class PartitionTaskTest {
     assertThrows(InvalidArgumentException.class, () -> partitions.of("a/b", List.of()));
     assertThrows(InvalidArgumentException.class, () -> partitions.of("a", List.of("")));
     assertThrows(InvalidArgumentException.class, () -> set.as("", TTL));
+    assertThrows(InvalidArgumentException.class, () -> set.maxConcurrentCalls(0));
+    assertThrows(InvalidArgumentException.class, () -> set.gracePeriod(Duration.ZERO));
+    assertThrows(InvalidArgumentException.class, () -> set.repeat(Duration.ZERO, (p, h) -> true));
     assertThrows(InvalidArgumentException.class, () -> set.as("a", TTL.negated()));
     assertThrows(InvalidArgumentException.class, () -> worker.add("x".repeat(500)));
     assertThrows(InvalidArgumentException.class, () -> worker.update(tooMany));

@@ -6,7 +6,7 @@ import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 
 /** Delays the next attempt after campaigns, terms or tasks that end quickly. Not thread-safe. */
-final class CampaignBackoff {
+public final class CampaignBackoff {
   /**
    * The number of TTLs after which a run counts as stable; longer than it takes to lose a lease.
    */
@@ -18,7 +18,7 @@ final class CampaignBackoff {
   private int consecutive;
   private long began;
 
-  CampaignBackoff(LocksOptions options) {
+  public CampaignBackoff(LocksOptions options) {
     this.options = options;
     this.clock = options.scheduler().clock();
     this.pauses = freshPauses();
@@ -30,7 +30,7 @@ final class CampaignBackoff {
   }
 
   /** Records the start of a run. */
-  void begin() {
+  public void begin() {
     began = clock.nanos();
   }
 
@@ -38,14 +38,19 @@ final class CampaignBackoff {
    * Records the end of a run and returns the delay before the next, which is zero after a stable
    * run.
    */
-  Duration end() {
+  public Duration end() {
     if (clock.nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
-      consecutive = 0;
-      pauses = freshPauses();
+      reset();
       return Duration.ZERO;
     }
     consecutive++;
     return pauses.next();
+  }
+
+  /** Forgets the short runs so far. */
+  public void reset() {
+    consecutive = 0;
+    pauses = freshPauses();
   }
 
   /** Returns the number of consecutive short runs. */

@@ -1,7 +1,7 @@
 package io.holdfast.election.internal;
 
-import io.holdfast.election.PartitionTask;
 import io.holdfast.locks.Hold;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Binds a partition's hold to its task's thread, so that a framework can check it at a commit. */
@@ -16,10 +16,10 @@ public final class PartitionHold {
   }
 
   /** Runs a task on this thread. */
-  public static void run(PartitionTask task, String partition, Hold hold) throws Exception {
+  public static <T> T call(Hold hold, Callable<T> task) throws Exception {
     CURRENT.set(hold);
     try {
-      task.run(partition, hold);
+      return task.call();
     } finally {
       CURRENT.remove();
     }

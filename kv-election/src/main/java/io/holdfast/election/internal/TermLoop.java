@@ -112,7 +112,7 @@ public final class TermLoop implements Supervisor.Client {
   }
 
   /** Returns the supervisor, to which the work of a term reports this library's errors. */
-  Supervisor supervisor() {
+  public Supervisor supervisor() {
     return supervisor;
   }
 

@@ -8,13 +8,13 @@ import io.holdfast.locks.LocksOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task in each term of a candidacy. Called in the loop's mailbox. */
-public final class TermTask implements TermHandler {
+final class TermTask implements TermHandler {
   private final LeaderTask task;
   private final RunPolicy policy;
   private final LocksOptions options;
   private volatile @Nullable TaskRun run;
 
-  public TermTask(LeaderTask task, RunPolicy policy, LocksOptions options) {
+  TermTask(LeaderTask task, RunPolicy policy, LocksOptions options) {
     this.task = task;
     this.policy = policy;
     this.options = options;

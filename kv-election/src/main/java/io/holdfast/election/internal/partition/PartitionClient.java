@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.election.PartitionSet;
+import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.Candidacies;
 import io.holdfast.election.internal.CandidacyHandle;
@@ -23,7 +24,9 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,8 +77,15 @@ public final class PartitionClient implements Partitions {
   @Override
   public PartitionSet of(String set, Collection<String> partitions) {
     var keys = PartitionKeys.of(set);
-    return new TaskSet(
-        this, keys, new KnownPartitions(keys, partitions).snapshot(), null, Duration.ZERO);
+    return new TaskSet(this, keys, new KnownPartitions(keys, partitions).snapshot());
+  }
+
+  @Override
+  public List<PartitionWorker> workers() {
+    return workers.stream()
+        .sorted(Comparator.comparing(Worker::set).thenComparing(Worker::id))
+        .map(PartitionWorker.class::cast)
+        .toList();
   }
 
   public String newId() {

@@ -1,14 +1,10 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.election.LeaderTask;
 import io.holdfast.election.PartitionSet;
 import io.holdfast.election.PartitionTask;
 import io.holdfast.election.PartitionWorker;
-import io.holdfast.election.RunPolicy;
-import io.holdfast.election.internal.MutexLeadership;
-import io.holdfast.election.internal.PartitionHold;
-import io.holdfast.election.internal.TermHandler;
-import io.holdfast.election.internal.TermTask;
+import io.holdfast.election.RepeatedTask;
+import io.holdfast.election.StoppableTask;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
@@ -19,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set whose workers run a blocking task for each partition.
+ * A set whose workers run an application's task for each partition.
  *
  * @param member the stable name, or null for a random ID
  */
@@ -28,8 +24,23 @@ record TaskSet(
     PartitionKeys keys,
     Set<String> partitions,
     @Nullable String member,
-    Duration restartDelay)
+    Duration restartDelay,
+    Duration grace,
+    int maxCalls)
     implements PartitionSet {
+  private static final int DEFAULT_MAX_CALLS = 32;
+
+  TaskSet(PartitionClient client, PartitionKeys keys, Set<String> partitions) {
+    this(
+        client,
+        keys,
+        partitions,
+        null,
+        Duration.ZERO,
+        client.options().leaseTtl(),
+        DEFAULT_MAX_CALLS);
+  }
+
   @Override
   public PartitionSet as(String name, Duration delay) {
     var unused = GroupKeys.of(keys.set()).key(name);
@@ -37,41 +48,67 @@ record TaskSet(
       throw new InvalidArgumentException(
           "restart delay must be zero to one day, got " + DurationText.of(delay));
     }
-    return new TaskSet(client, keys, partitions, name, delay);
+    return new TaskSet(client, keys, partitions, name, delay, grace, maxCalls);
+  }
+
+  @Override
+  public PartitionSet gracePeriod(Duration period) {
+    checkDuration("grace period", period);
+    return new TaskSet(client, keys, partitions, member, restartDelay, period, maxCalls);
+  }
+
+  @Override
+  public PartitionSet maxConcurrentCalls(int calls) {
+    if (calls < 1) {
+      throw new InvalidArgumentException(
+          "maximum concurrent calls of '" + keys.set() + "' must be at least 1, got " + calls);
+    }
+    return new TaskSet(client, keys, partitions, member, restartDelay, grace, calls);
+  }
+
+  private void checkDuration(String what, Duration value) {
+    if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
+      throw new InvalidArgumentException(
+          "%s of '%s' must be 1 ms to one day, got %s"
+              .formatted(what, keys.set(), DurationText.of(value)));
+    }
+  }
+
+  @Override
+  public PartitionWorker repeat(Duration idlePause, RepeatedTask task) {
+    Objects.requireNonNull(task);
+    checkDuration("idle pause", idlePause);
+    TaskForm.Call call = (partition, hold, stop) -> task.run(partition, hold);
+    return start(new TaskForm(call, idlePause, false, grace), maxCalls);
+  }
+
+  @Override
+  public PartitionWorker runUntilStopped(StoppableTask task) {
+    return startLongRunning(Objects.requireNonNull(task), false);
   }
 
   @Override
   public PartitionWorker run(PartitionTask task) {
     Objects.requireNonNull(task);
+    return startLongRunning((partition, hold, stop) -> task.run(partition, hold), true);
+  }
+
+  private PartitionWorker startLongRunning(StoppableTask task, boolean needsInterrupt) {
+    TaskForm.Call call =
+        (partition, hold, stop) -> {
+          task.run(partition, hold, stop);
+          return false;
+        };
+    return start(new TaskForm(call, null, needsInterrupt, grace), Integer.MAX_VALUE);
+  }
+
+  private PartitionWorker start(TaskForm form, int poolSize) {
     String id = member == null ? client.newId() : member;
-    var spec =
-        new WorkerSpec(
-            id, restartDelay, Bytes.utf8(id), partitions, partition -> work(task, partition));
+    var tasks = new Tasks(form, poolSize, client.options(), client.events(keys));
+    var spec = new WorkerSpec(id, restartDelay, Bytes.utf8(id), partitions, tasks::work);
     Worker worker = client.newWorker(keys, spec);
     worker.start();
     return worker;
-  }
-
-  private TermHandler work(PartitionTask task, String partition) {
-    WorkerListener events = client.events(keys);
-    LeaderTask run =
-        term -> {
-          try {
-            PartitionHold.run(task, partition, MutexLeadership.holdOf(term));
-          } catch (Throwable failure) {
-            if (term.isLeader()) {
-              events.taskFailed();
-            }
-            throw failure;
-          }
-        };
-    // A task may save its progress before a move, so the safety margin is too short a grace.
-    var policy =
-        RunPolicy.DEFAULT
-            .whenReturned(RunPolicy.Then.RUN_AGAIN)
-            .whenFailed(RunPolicy.Then.RUN_AGAIN)
-            .grace(client.options().leaseTtl());
-    return new TermTask(run, policy, client.options());
   }
 
   @Override

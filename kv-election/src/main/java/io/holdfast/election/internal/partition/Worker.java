@@ -244,6 +244,11 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     return spec.id();
   }
 
+  @Override
+  public String set() {
+    return context.keys().set();
+  }
+
   int assigned() {
     return assigned.size();
   }

@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: Holdfast agent
   version: '1'
-  description: Locks, elections, groups and settings for local programs. See agent.md. Requests have no body.
+  description: Locks, elections, groups and settings for local programs. See guide/agent.md. Requests have no body.
   license: { name: Apache-2.0 }
 servers:
   - url: http://127.0.0.1:4280

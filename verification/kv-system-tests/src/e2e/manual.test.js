@@ -11,7 +11,7 @@ const anchors = page => [...prose(page).matchAll(/^#+ (.*)$/gm)].map(([, title])
 
 test('has no link to a missing file or heading', () => {
   const pages = readdirSync(home, {recursive: true}).filter(name => name.endsWith('.md'));
-  assert.ok(pages.includes('docs/security.md'));
+  assert.ok(pages.includes('docs/operations/security.md'));
   const dead = pages.flatMap(name => {
     const page = resolve(home, name);
     return [...prose(page).replace(/`[^`\n]*`/g, '').matchAll(/\]\(([^):#]*)(?:#([^)]*))?\)/g)].filter(([, path, anchor]) => {

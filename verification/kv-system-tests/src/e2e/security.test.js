@@ -1,11 +1,11 @@
-// Types the commands of docs/security.md, as shipped in the archive.
+// Types the commands of docs/operations/security.md, as shipped in the archive.
 import assert from 'node:assert/strict';
 import {randomInt} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {after, test} from 'node:test';
 import {home, scratch, start, until} from './support.js';
 
-const [init, nodes, lock, addApp, password, finish, renew] = [...readFileSync(`${home}/docs/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
+const [init, nodes, lock, addApp, password, finish, renew] = [...readFileSync(`${home}/docs/operations/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
   .map(([, block]) => block);
 const shell = script => start('bash', ['-ec', script], {PATH: `${home}/bin:${process.env.PATH}`});
 const certificate = () => readFileSync(`${scratch}/secure/n1/node.pem`, 'utf8');

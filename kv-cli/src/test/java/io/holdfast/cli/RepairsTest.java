@@ -34,7 +34,7 @@ class RepairsTest {
 
   @Test
   void shouldDocumentEveryProblemKindInTheConsoleGuide() throws Exception {
-    String page = Files.readString(Path.of("../docs/console.md"));
+    String page = Files.readString(Path.of("../docs/operations/console.md"));
     var undocumented = EnumSet.allOf(Kind.class);
     undocumented.removeIf(kind -> page.contains("\n| `" + kind.id() + "` | "));
     assertEquals(Set.of(), undocumented);

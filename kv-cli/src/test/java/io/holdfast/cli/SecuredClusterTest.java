@@ -102,7 +102,7 @@ class SecuredClusterTest {
     assertEquals(
         10,
         Pattern.compile("`([\\w-]+: (manage|write))`")
-            .matcher(Files.readString(Path.of("../docs/security.md")))
+            .matcher(Files.readString(Path.of("../docs/operations/security.md")))
             .results()
             .filter(right -> users.contains(right.group(1)))
             .count());

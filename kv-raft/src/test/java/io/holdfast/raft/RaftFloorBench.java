@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * machine, whose leader commits one 128-byte entry at a time.
  *
  * <p>Arguments: an empty directory, the first of three free ports, and the number of five-second
- * rounds. Linux only; see docs/performance.md.
+ * rounds. Linux only; see docs/reference/performance.md.
  */
 final class RaftFloorBench {
   private static final Duration ROUND = Duration.ofSeconds(5);

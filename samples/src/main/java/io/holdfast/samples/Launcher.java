@@ -24,7 +24,7 @@ public final class Launcher {
       sample =
           Class.forName("io.holdfast.samples." + ALIASES.getOrDefault(args[0], args[0]) + "Sample");
     } catch (ClassNotFoundException e) {
-      System.err.println("there is no sample '" + args[0] + "': docs/samples.md lists them");
+      System.err.println("there is no sample '" + args[0] + "': docs/guide/samples.md lists them");
       System.exit(2);
       return;
     }

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/getting-started.md: what it has the reader write compiles, runs and passes. */
+/**
+ * Follows docs/guide/getting-started.md: what it has the reader write compiles, runs and passes.
+ */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class GettingStartedTest {
-  private static final Path PAGE = Pages.ROOT.resolve("docs/getting-started.md");
+  private static final Path PAGE = Pages.ROOT.resolve("docs/guide/getting-started.md");
 
   @TempDir Path project;
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the code of {@code docs/migration.md}. */
+/** Runs the code of {@code docs/guide/migration.md}. */
 class MigrationTest {
   private final KeyValueStore store = InMemoryStore.open();
   private final Locks locks = Locks.on(store);

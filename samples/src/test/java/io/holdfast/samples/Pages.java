@@ -49,11 +49,12 @@ final class Pages {
 
   static List<Path> all() throws IOException {
     var pages = new ArrayList<Path>();
-    for (Path folder :
-        Stream.of("", "docs", "docs/contributing", "docs/decisions").map(ROOT::resolve).toList()) {
-      try (Stream<Path> files = Files.list(folder)) {
-        files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-      }
+    try (var top = Files.list(ROOT);
+        var manual = Files.walk(ROOT.resolve("docs"))) {
+      Stream.concat(top, manual)
+          .filter(file -> file.toString().endsWith(".md"))
+          .sorted()
+          .forEach(pages::add);
     }
     return pages;
   }

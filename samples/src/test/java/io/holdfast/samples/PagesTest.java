@@ -16,7 +16,7 @@ class PagesTest {
 
   @Test
   void shouldListEverySampleOnTheSamplesPage() throws Exception {
-    String page = Files.readString(Pages.ROOT.resolve("docs/samples.md"));
+    String page = Files.readString(Pages.ROOT.resolve("docs/guide/samples.md"));
     try (var sources = Files.list(SOURCES)) {
       var missing =
           sources
@@ -26,7 +26,7 @@ class PagesTest {
               .filter(name -> !page.contains("| `" + name + "` |"))
               .toList();
 
-      assertEquals(List.of(), missing, "samples that docs/samples.md does not list");
+      assertEquals(List.of(), missing, "samples that docs/guide/samples.md does not list");
     }
   }
 

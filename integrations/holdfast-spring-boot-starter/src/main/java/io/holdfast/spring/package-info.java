@@ -1,4 +1,4 @@
-/** The annotations and events of the Spring Boot starter; see {@code docs/spring.md}. */
+/** The annotations and events of the Spring Boot starter; see {@code docs/guide/spring.md}. */
 @NullMarked
 package io.holdfast.spring;
 

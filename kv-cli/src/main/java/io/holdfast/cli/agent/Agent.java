@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves locks, elections, groups and settings over HTTP; see {@code docs/agent.md}. Requests are
- * confined to the listener's thread. {@link #listen} and {@link #close} are for the owner's thread.
+ * Serves locks, elections, groups and settings over HTTP; see {@code docs/guide/agent.md}. Requests
+ * are confined to the listener's thread. {@link #listen} and {@link #close} are for the owner's
+ * thread.
  */
 final class Agent implements StreamService, AutoCloseable {
   static final String STOPPING = "the agent is shutting down";

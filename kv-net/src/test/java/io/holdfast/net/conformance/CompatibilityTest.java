@@ -62,10 +62,10 @@ class CompatibilityTest {
 
   private static Path root() {
     Path at = Path.of("").toAbsolutePath();
-    while (!Files.exists(at.resolve("docs").resolve("compatibility.md"))) {
+    while (!Files.exists(at.resolve("docs/reference/nats.md"))) {
       Path above = at.getParent();
       if (above == null) {
-        throw new AssertionError("no docs/compatibility.md above " + Path.of("").toAbsolutePath());
+        throw new AssertionError("no docs/reference/nats.md above " + Path.of("").toAbsolutePath());
       }
       at = above;
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of {@code docs/agent.md} against agent processes. */
+/** Runs the examples of {@code docs/guide/agent.md} against agent processes. */
 @Tag("extended")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class AgentIT {
@@ -254,7 +254,7 @@ class AgentIT {
   private static String example(String language, String route, InetSocketAddress agent)
       throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("../..", "docs", "agent.md")))
+        .matcher(Files.readString(Path.of("../..", "docs/guide/agent.md")))
         .results()
         .map(block -> block.group(1))
         .filter(code -> code.contains(route))

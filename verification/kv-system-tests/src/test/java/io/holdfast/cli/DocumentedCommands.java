@@ -80,11 +80,12 @@ final class DocumentedCommands {
 
   private static List<Path> pages(Path root) throws IOException {
     var pages = new ArrayList<Path>();
-    for (Path folder :
-        Stream.of("", "docs", "docs/contributing", "docs/decisions").map(root::resolve).toList()) {
-      try (Stream<Path> files = Files.list(folder)) {
-        files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-      }
+    try (var top = Files.list(root);
+        var manual = Files.walk(root.resolve("docs"))) {
+      Stream.concat(top, manual)
+          .filter(file -> file.toString().endsWith(".md"))
+          .sorted()
+          .forEach(pages::add);
     }
     return pages;
   }

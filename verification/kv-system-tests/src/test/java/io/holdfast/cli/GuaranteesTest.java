@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every guarantee in {@code docs/guarantees.md} has tests, which {@code
+ * Every guarantee in {@code docs/reference/guarantees.md} has tests, which {@code
  * docs/contributing/guarantee-tests.md} lists exactly. The sources cite no other guarantee.
  */
 class GuaranteesTest {
@@ -62,7 +62,7 @@ class GuaranteesTest {
   void shouldStateEveryTestedGuaranteeInTheManual() throws IOException {
     var stated =
         Pattern.compile("(?m)^- \\*\\*.+\\*\\* \\((G\\d+)\\)\\. ")
-            .matcher(Files.readString(root.resolve("docs/guarantees.md")))
+            .matcher(Files.readString(root.resolve("docs/reference/guarantees.md")))
             .results()
             .map(found -> found.group(1))
             .sorted()
@@ -123,10 +123,11 @@ class GuaranteesTest {
 
   private static Path root() {
     Path at = Path.of("").toAbsolutePath();
-    while (!Files.exists(at.resolve("docs").resolve("guarantees.md"))) {
+    while (!Files.exists(at.resolve("docs/reference/guarantees.md"))) {
       Path above = at.getParent();
       if (above == null) {
-        throw new AssertionError("no docs/guarantees.md above " + Path.of("").toAbsolutePath());
+        throw new AssertionError(
+            "no docs/reference/guarantees.md above " + Path.of("").toAbsolutePath());
       }
       at = above;
     }

@@ -43,7 +43,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every command prints the fields that docs/json.md lists for it, no more and no fewer. */
+/**
+ * Every command prints the fields that docs/reference/json.md lists for it, no more and no fewer.
+ */
 @Tag("extended")
 class JsonPageTest {
   private static final Pattern QUOTED = Pattern.compile("`([a-z_0-9]+(?: [a-z-]+)?(?: BUCKET)?)`");
@@ -350,7 +352,7 @@ class JsonPageTest {
 
   /** The rows of the tables with so many columns, without their heads. */
   private static List<List<String>> rows(int columns) throws IOException {
-    return Files.readAllLines(Path.of("../..", "docs", "json.md")).stream()
+    return Files.readAllLines(Path.of("../..", "docs/reference/json.md")).stream()
         .filter(line -> line.startsWith("| `"))
         .map(line -> List.of(line.substring(1, line.length() - 1).split("\\|", -1)))
         .filter(cells -> cells.size() == columns)

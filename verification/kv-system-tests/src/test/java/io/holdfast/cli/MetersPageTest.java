@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code docs/observability.md} lists every meter that a node, a client and the recipes register,
- * with its type, unit and tags, and no other.
+ * {@code docs/operations/monitoring.md} lists every meter that a node, a client and the recipes
+ * register, with its type, unit and tags, and no other.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class MetersPageTest {
@@ -51,7 +51,7 @@ class MetersPageTest {
   @Test
   void shouldDocumentExactlyTheRegisteredMeters() throws Exception {
     var listed = new TreeMap<String, String>();
-    ROW.matcher(Files.readString(Path.of("../..", "docs", "observability.md")))
+    ROW.matcher(Files.readString(Path.of("../..", "docs/operations/monitoring.md")))
         .results()
         .forEach(
             row -> {

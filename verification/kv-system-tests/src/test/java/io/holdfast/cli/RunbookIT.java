@@ -48,14 +48,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the commands of {@code docs/operations.md} on server processes with default settings. */
+/**
+ * Runs the commands of {@code docs/operations/runbook.md} on server processes with default
+ * settings.
+ */
 @Tag("G46")
 @Tag("G47")
 @Tag("extended")
 @Timeout(300)
 class RunbookIT {
   private static final Duration LONG = Duration.ofSeconds(60);
-  private static final Path PAGE = Path.of("../..", "docs", "operations.md");
+  private static final Path PAGE = Path.of("../..", "docs/operations/runbook.md");
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
   @TempDir Path folder;

@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes a generated cluster of processes through the tasks of {@code docs/security.md}. */
+/**
+ * Takes a generated cluster of processes through the tasks of {@code docs/operations/security.md}.
+ */
 @Tag("extended")
 @Timeout(300)
 class SecondYearIT {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Healthy clients keep their leases and watches through a fault that outlasts the lease. Prints the
- * figures for {@code docs/java-client.md}, but asserts no timing.
+ * figures for {@code docs/reference/java-client.md}, but asserts no timing.
  */
 @Tag("G33")
 @Tag("extended")

@@ -3,6 +3,7 @@ package io.holdfast.junit;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.LockLayout;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,9 +14,6 @@ import java.util.List;
  * docs/contributing/lock-protocol.md.
  */
 final class HeldLocks {
-  private static final String[] HOLDERS = {"lock.*", "rw.*.held.>", "semaphore.*.held.*"};
-  private static final String ATTEMPT = "Lock-Attempt";
-
   private HeldLocks() {}
 
   /** Returns the names of held locks, each with its bucket unless that is {@code locks}. */
@@ -23,10 +21,12 @@ final class HeldLocks {
     var held = new ArrayList<String>();
     for (BucketStatus bucket : store.buckets()) {
       String name = bucket.config().name();
-      for (Entry entry : store.bucket(name).entries(HOLDERS).items()) {
+      for (Entry entry :
+          store.bucket(name).entries(LockLayout.HOLDS.toArray(String[]::new)).items()) {
         // A released lock's entry has no owner, and an application's key has no attempt header.
-        if (entry.owner().isPresent() && entry.headers().first(ATTEMPT).isPresent()) {
-          held.add(name.equals("locks") ? nameIn(entry) : nameIn(entry) + " in " + name);
+        if (entry.owner().isPresent() && LockLayout.isHoldOrTicket(entry.headers())) {
+          held.add(
+              name.equals(LockLayout.LOCKS_BUCKET) ? nameIn(entry) : nameIn(entry) + " in " + name);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.holdfast.console.internal;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -19,7 +20,7 @@ final class GroupsView {
 
   static Bytes all(Query query) throws InterruptedException {
     var owners = new TreeMap<String, List<String>>();
-    for (Entry member : query.entries(List.of("member.*.*")).items()) {
+    for (Entry member : query.entries(List.of(LockLayout.MEMBERS)).items()) {
       // Any writer can store such a key, so its name need not be one that a client would accept.
       String key = member.key();
       var keys = new GroupKeys(LockKeys.name(key), key.substring(0, key.lastIndexOf('.') + 1));

@@ -1,11 +1,12 @@
 package io.holdfast.console.internal;
 
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.Cursor;
 import io.holdfast.kv.watch.StoreView;
 import io.holdfast.locks.internal.protocol.LockRecord;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 
@@ -17,35 +18,21 @@ final class LockGauges {
   private static final int BATCH = 1024;
 
   private final StoreView store;
-  private final MeterRegistry registry;
-  private final List<Gauge> gauges;
+  private final MeterSet meters;
 
   LockGauges(StoreView store, MeterRegistry registry) {
     this.store = store;
-    this.registry = registry;
-    this.gauges =
-        List.of(
-            gauge("leases", "Live leases of lock clients", "lease.*"),
-            gauge(
-                "locks.held",
-                "Held locks, permits and leaderships",
-                "lock.*",
-                "rw.*.held.>",
-                "semaphore.*.held.*"),
-            gauge(
-                "locks.waiting",
-                "Queued waiters and candidates",
-                "queue.*.*.*",
-                "rw.*.queue.>",
-                "semaphore.*.queue.*"));
+    this.meters = new MeterSet(registry);
+    gauge("leases", "Live leases of lock clients", List.of(LockLayout.LEASES));
+    gauge("locks.held", "Held locks, permits and leaderships", LockLayout.HOLDS);
+    gauge("locks.waiting", "Queued waiters and candidates", LockLayout.TICKETS);
   }
 
-  private Gauge gauge(String name, String description, String... filters) {
+  private void gauge(String name, String description, List<String> filters) {
     // A lock bucket has a history of one, so its history is its current state.
-    var options = WatchOptions.matching(filters).from(WatchOptions.Start.HISTORY);
-    return Gauge.builder("holdfast.store." + name, () -> count(options))
-        .description(description)
-        .register(registry);
+    var options =
+        WatchOptions.matching(filters.toArray(String[]::new)).from(WatchOptions.Start.HISTORY);
+    meters.gauge("holdfast.store." + name, description, () -> count(options));
   }
 
   private long count(WatchOptions options) {
@@ -76,6 +63,6 @@ final class LockGauges {
   }
 
   void close() {
-    gauges.forEach(registry::remove);
+    meters.removeGauges();
   }
 }

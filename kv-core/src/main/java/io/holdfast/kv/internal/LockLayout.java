@@ -2,6 +2,7 @@ package io.holdfast.kv.internal;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Headers;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -21,6 +22,22 @@ public final class LockLayout {
 
   /** The prefix of the keys of group members, which a granted lease cannot attach. */
   public static final String MEMBER_PREFIX = "member.";
+
+  /** The key filter of leases. */
+  public static final String LEASES = "lease.*";
+
+  /** The key filter of group members. */
+  public static final String MEMBERS = MEMBER_PREFIX + "*.*";
+
+  /** The key filter of mutexes, leaderships and partitions. */
+  public static final String MUTEXES = "lock.*";
+
+  /** The key filters of all holds. */
+  public static final List<String> HOLDS = List.of(MUTEXES, "rw.*.held.>", "semaphore.*.held.*");
+
+  /** The key filters of all tickets. */
+  public static final List<String> TICKETS =
+      List.of("queue.*.*.*", "rw.*.queue.>", "semaphore.*.queue.*");
 
   public static final String LOCKS_BUCKET = "locks";
   public static final String ELECTIONS_BUCKET = "elections";

@@ -2,14 +2,13 @@ package io.holdfast.kv.store;
 
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.StoreView;
+import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,14 +28,15 @@ final class StoreMeters implements StoreListener {
   private static final List<RequestOutcome> OF_READS =
       List.of(RequestOutcome.OK, RequestOutcome.REFUSED, RequestOutcome.UNAVAILABLE);
 
-  private final MeterRegistry registry;
+  private final Clock clock;
+  private final MeterSet meters;
   private final Map<RequestKind, Map<RequestOutcome, Timer>> requests =
       new EnumMap<>(RequestKind.class);
   private final Counter resyncs;
-  private final List<Meter> gauges = new ArrayList<>();
 
   StoreMeters(MeterRegistry registry) {
-    this.registry = registry;
+    clock = registry.config().clock();
+    meters = new MeterSet(registry);
     for (RequestKind kind : RequestKind.values()) {
       var outcomes = new EnumMap<RequestOutcome, Timer>(RequestOutcome.class);
       for (RequestOutcome outcome : kind.reads() ? OF_READS : List.of(RequestOutcome.values())) {
@@ -45,53 +45,39 @@ final class StoreMeters implements StoreListener {
       requests.put(kind, outcomes);
     }
     resyncs =
-        Counter.builder("holdfast.watch.resyncs")
-            .description("Watches that resynchronized after history was compacted")
-            .register(registry);
+        meters.counter(
+            "holdfast.watch.resyncs", "Watches that resynchronized after history was compacted");
   }
 
   private Timer requestTimer(RequestKind kind, RequestOutcome outcome) {
-    return Timer.builder("holdfast.store.request")
-        .description("Latency of store requests")
-        .tag("operation", kind.tag())
-        .tag("outcome", outcome.tag())
-        .register(registry);
+    String[] tags = {"operation", kind.tag(), "outcome", outcome.tag()};
+    return meters.timer("holdfast.store.request", "Latency of store requests", tags);
   }
 
   @Override
   public void opened(StoreView view, Collection<WatchDispatcher> watches) {
-    gauge(
-        Gauge.builder("holdfast.store.buckets", view, all -> all.bucketNames().size())
-            .description("Buckets"));
-    gauge(
-        Gauge.builder("holdfast.store.keys", view, all -> sum(all, BucketStatus::keys))
-            .description("Keys with a retained value or marker"));
-    gauge(
-        Gauge.builder("holdfast.store.entries", view, all -> sum(all, BucketStatus::entries))
-            .description("Retained entries, including history and markers"));
-    gauge(
-        Gauge.builder("holdfast.store.size", view, all -> sum(all, BucketStatus::bytes))
-            .description("Size of retained keys, headers and values")
-            .baseUnit("bytes"));
-    gauge(
-        Gauge.builder("holdfast.store.quota", view, all -> all.usage().quota())
-            .description("State quota, or -1 if unlimited")
-            .baseUnit("bytes"));
-    gauge(
-        Gauge.builder("holdfast.store.quota.used", view, all -> all.usage().bytes())
-            .description("Quota usage, including overhead")
-            .baseUnit("bytes"));
-    gauge(
-        Gauge.builder("holdfast.watch.open", watches, Collection::size)
-            .description("Open in-process watches"));
-    gauge(
-        Gauge.builder("holdfast.watch.lag", watches, StoreMeters::maxLag)
-            .description("Lag of the slowest in-process watch")
-            .baseUnit("revisions"));
-  }
-
-  private void gauge(Gauge.Builder<?> gauge) {
-    gauges.add(gauge.register(registry));
+    meters.gauge("holdfast.store.buckets", "Buckets", () -> view.bucketNames().size());
+    meters.gauge(
+        "holdfast.store.keys",
+        "Keys with a retained value or marker",
+        () -> sum(view, BucketStatus::keys));
+    meters.gauge(
+        "holdfast.store.entries",
+        "Retained entries, including history and markers",
+        () -> sum(view, BucketStatus::entries));
+    var bytes = meters.in("bytes");
+    bytes.gauge(
+        "holdfast.store.size",
+        "Size of retained keys, headers and values",
+        () -> sum(view, BucketStatus::bytes));
+    bytes.gauge(
+        "holdfast.store.quota", "State quota, or -1 if unlimited", () -> view.usage().quota());
+    bytes.gauge(
+        "holdfast.store.quota.used", "Quota usage, including overhead", () -> view.usage().bytes());
+    meters.gauge("holdfast.watch.open", "Open in-process watches", watches::size);
+    meters
+        .in("revisions")
+        .gauge("holdfast.watch.lag", "Lag of the slowest in-process watch", () -> maxLag(watches));
   }
 
   private static double sum(StoreView view, ToLongFunction<BucketStatus> each) {
@@ -106,16 +92,12 @@ final class StoreMeters implements StoreListener {
   }
 
   private static double maxLag(Collection<WatchDispatcher> watches) {
-    long most = 0;
-    for (WatchDispatcher watch : watches) {
-      most = Math.max(most, watch.lag());
-    }
-    return most;
+    return watches.stream().mapToLong(WatchDispatcher::lag).reduce(0, Math::max);
   }
 
   @Override
   public long begin() {
-    return registry.config().clock().monotonicTime();
+    return clock.monotonicTime();
   }
 
   @Override
@@ -163,7 +145,6 @@ final class StoreMeters implements StoreListener {
 
   @Override
   public void closed() {
-    gauges.forEach(registry::remove);
-    gauges.clear();
+    meters.removeGauges();
   }
 }

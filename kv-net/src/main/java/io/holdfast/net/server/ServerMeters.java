@@ -1,10 +1,9 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.net.protocol.ClientFrame;
 import io.holdfast.net.protocol.ServerFrame;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
@@ -12,13 +11,8 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntSupplier;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
 
 /**
  * The Micrometer meters of a server. Adds two counting handlers to each client's pipeline, only if
@@ -34,10 +28,6 @@ final class ServerMeters implements ServerListener {
     STALE,
     SLOW,
     OTHER;
-
-    String tag() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     static ErrorKind of(String text) {
       String detail = text.toLowerCase(Locale.ROOT);
@@ -57,67 +47,43 @@ final class ServerMeters implements ServerListener {
     }
   }
 
-  private final MeterRegistry registry;
+  private final MeterSet meters;
   private final Counter connected;
   private final Counter bytesIn;
   private final Counter bytesOut;
   private final Counter messagesIn;
   private final Counter messagesOut;
-  private final Map<ErrorKind, Counter> errors = new EnumMap<>(ErrorKind.class);
-  private final List<Meter> gauges = new CopyOnWriteArrayList<>();
+  private final Function<ErrorKind, Counter> errors;
 
   ServerMeters(MeterRegistry registry) {
-    this.registry = registry;
-    connected = counter("holdfast.server.accepted", "Connections accepted", "connections");
-    bytesIn = counter("holdfast.server.received", "Received from clients", "bytes");
-    bytesOut = counter("holdfast.server.sent", "Sent to clients", "bytes");
-    messagesIn = counter("holdfast.server.messages.in", "Messages that clients published", "");
-    messagesOut = counter("holdfast.server.messages.out", "Messages delivered to clients", "");
-    for (ErrorKind kind : ErrorKind.values()) {
-      errors.put(
-          kind,
-          Counter.builder("holdfast.server.errors")
-              .description("Errors sent to clients and forced disconnects")
-              .tag("kind", kind.tag())
-              .register(registry));
-    }
-  }
-
-  private Counter counter(String name, String description, String unit) {
-    return Counter.builder(name).description(description).baseUnit(unit).register(registry);
+    meters = new MeterSet(registry);
+    connected =
+        meters.in("connections").counter("holdfast.server.accepted", "Connections accepted");
+    bytesIn = meters.in("bytes").counter("holdfast.server.received", "Received from clients");
+    bytesOut = meters.in("bytes").counter("holdfast.server.sent", "Sent to clients");
+    // The empty unit is part of the released Prometheus names, as a second underscore.
+    messagesIn =
+        meters.in("").counter("holdfast.server.messages.in", "Messages that clients published");
+    messagesOut =
+        meters.in("").counter("holdfast.server.messages.out", "Messages delivered to clients");
+    String description = "Errors sent to clients and forced disconnects";
+    errors =
+        MeterSet.each(
+            ErrorKind.values(),
+            tag -> meters.counter("holdfast.server.errors", description, "kind", tag));
   }
 
   private void count(ErrorKind kind) {
-    Counter counter = errors.get(kind);
-    if (counter != null) {
-      counter.increment();
-    }
+    errors.apply(kind).increment();
   }
 
   @Override
   public void opened(Counts counts) {
-    gauge(
-        "holdfast.server.connections", "Clients connected", counts, each -> of(each.connections()));
-    gauge(
-        "holdfast.server.subscriptions",
-        "Client subscriptions",
-        counts,
-        each -> of(each.subscriptions()));
-    gauge("holdfast.server.consumers", "Push consumers", counts, each -> of(each.consumers()));
-  }
-
-  private static double of(IntSupplier count) {
-    return count.getAsInt();
-  }
-
-  private void gauge(
-      String name, String description, Counts counts, ToDoubleFunction<Counts> reading) {
-    // Nothing else references the counts, so a weak reference would be cleared.
-    gauges.add(
-        Gauge.builder(name, counts, reading)
-            .description(description)
-            .strongReference(true)
-            .register(registry));
+    meters.gauge(
+        "holdfast.server.connections", "Clients connected", counts.connections()::getAsInt);
+    meters.gauge(
+        "holdfast.server.subscriptions", "Client subscriptions", counts.subscriptions()::getAsInt);
+    meters.gauge("holdfast.server.consumers", "Push consumers", counts.consumers()::getAsInt);
   }
 
   @Override
@@ -134,8 +100,7 @@ final class ServerMeters implements ServerListener {
 
   @Override
   public void closed() {
-    gauges.forEach(registry::remove);
-    gauges.clear();
+    meters.removeGauges();
   }
 
   /** Counts received and sent bytes. */

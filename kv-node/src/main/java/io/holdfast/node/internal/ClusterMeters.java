@@ -1,11 +1,9 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.internal.MeterSet;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,22 +15,19 @@ public final class ClusterMeters implements AutoCloseable {
   private record Reading(
       boolean hasLeader, boolean isLeader, long term, long peers, long peersUp, long lag) {}
 
-  private final MeterRegistry registry;
+  private final MeterSet meters;
   private final @Nullable String self;
   private final Counter leaderChanges;
-  private final List<Gauge> gauges = new ArrayList<>();
   private volatile Reading reading;
   private long leaderTerm;
 
   /** Registers the meters of the node named {@code self}, which is null for a standalone node. */
   public ClusterMeters(MeterRegistry registry, @Nullable String self) {
-    this.registry = registry;
+    this.meters = new MeterSet(registry);
     this.self = self;
     this.reading = new Reading(self == null, self == null, 0, 0, 0, 0);
     this.leaderChanges =
-        Counter.builder("holdfast.cluster.leader.changes")
-            .description("Elections seen after the first")
-            .register(registry);
+        meters.counter("holdfast.cluster.leader.changes", "Elections seen after the first");
     gauge("has.leader", "1 while this node can reach a leader", now -> now.hasLeader() ? 1 : 0);
     gauge("is.leader", "1 while this node is the leader", now -> now.isLeader() ? 1 : 0);
     gauge("term", "Current Raft term", Reading::term);
@@ -45,10 +40,7 @@ public final class ClusterMeters implements AutoCloseable {
   }
 
   private void gauge(String name, String description, ToLongFunction<Reading> value) {
-    gauges.add(
-        Gauge.builder("holdfast.cluster." + name, () -> value.applyAsLong(reading))
-            .description(description)
-            .register(registry));
+    meters.gauge("holdfast.cluster." + name, description, () -> value.applyAsLong(reading));
   }
 
   /** Records the latest status. */
@@ -83,6 +75,6 @@ public final class ClusterMeters implements AutoCloseable {
 
   @Override
   public void close() {
-    gauges.forEach(registry::remove);
+    meters.removeGauges();
   }
 }

@@ -1,41 +1,33 @@
 package io.holdfast.election.internal.partition;
 
+import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.LossReason;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 
 /** The meters of one set in this process. Partitions are too many to be tags. Thread-safe. */
 final class PartitionMeters implements WorkerListener {
-  private final MeterRegistry registry;
-  private final String set;
+  private final MeterSet meters;
   private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
-  private final List<Gauge> gauges;
   private final Counter acquired;
   private final Counter lost;
   private final Counter failures;
 
   private PartitionMeters(MeterRegistry registry, String set) {
-    this.registry = registry;
-    this.set = set;
-    this.gauges =
-        List.of(
-            gauge(
-                "holdfast.partitions.assigned",
-                "Partitions assigned to this process",
-                Worker::assigned),
-            gauge(
-                "holdfast.partitions.owned",
-                "Partitions that this process owns",
-                worker -> worker.owned().size()));
-    this.acquired = counter("holdfast.partitions.acquired", "Ownerships that began");
-    this.lost = counter("holdfast.partitions.lost", "Ownerships that ended by loss, not by a move");
-    this.failures = counter("holdfast.partitions.failures", "Tasks that threw an exception");
+    meters = new MeterSet(registry, "set", set);
+    gauge("holdfast.partitions.assigned", "Partitions assigned to this process", Worker::assigned);
+    gauge(
+        "holdfast.partitions.owned",
+        "Partitions that this process owns",
+        worker -> worker.owned().size());
+    acquired = meters.counter("holdfast.partitions.acquired", "Ownerships that began");
+    lost =
+        meters.counter("holdfast.partitions.lost", "Ownerships that ended by loss, not by a move");
+    failures = meters.counter("holdfast.partitions.failures", "Tasks that threw an exception");
   }
 
   /** Registers the meters of a set. The options must have a registry. */
@@ -43,15 +35,8 @@ final class PartitionMeters implements WorkerListener {
     return new PartitionMeters(options.meters().orElseThrow(), set);
   }
 
-  private Gauge gauge(String name, String description, ToIntFunction<Worker> value) {
-    return Gauge.builder(name, workers, all -> all.stream().mapToInt(value).sum())
-        .description(description)
-        .tag("set", set)
-        .register(registry);
-  }
-
-  private Counter counter(String name, String description) {
-    return Counter.builder(name).description(description).tag("set", set).register(registry);
+  private void gauge(String name, String description, ToIntFunction<Worker> value) {
+    meters.gauge(name, description, () -> workers.stream().mapToInt(value).sum());
   }
 
   @Override
@@ -83,6 +68,6 @@ final class PartitionMeters implements WorkerListener {
 
   @Override
   public void close() {
-    gauges.forEach(registry::remove);
+    meters.removeGauges();
   }
 }

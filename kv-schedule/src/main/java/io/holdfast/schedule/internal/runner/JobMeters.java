@@ -1,55 +1,40 @@
 package io.holdfast.schedule.internal.runner;
 
+import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LocksOptions;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.function.Function;
 
 /** The meters of one job in this process, registered up front. Thread-safe. */
 public final class JobMeters implements JobListener {
-  private final MeterRegistry registry;
-  private final Map<Result, Timer> runs = new EnumMap<>(Result.class);
+  private final MeterSet meters;
+  private final Function<Result, Timer> runs;
   private final Timer lateness;
   private final Counter skipped;
   private final Counter overruns;
   private final Counter timeouts;
 
   JobMeters(MeterRegistry registry, String job) {
-    this.registry = registry;
-    for (Result ending : Result.values()) {
-      runs.put(
-          ending,
-          Timer.builder("holdfast.job.run")
-              .description("Duration of job runs in this process")
-              .tags("job", job, "outcome", ending.name().toLowerCase(Locale.ROOT))
-              .register(registry));
-    }
+    meters = new MeterSet(registry, "job", job);
+    runs =
+        MeterSet.each(
+            Result.values(),
+            tag ->
+                meters.timer(
+                    "holdfast.job.run", "Duration of job runs in this process", "outcome", tag));
     lateness =
-        Timer.builder("holdfast.job.lateness")
-            .description("Delay between a run's scheduled time and its start")
-            .tag("job", job)
-            .register(registry);
+        meters.timer("holdfast.job.lateness", "Delay between a run's scheduled time and its start");
     overruns =
-        Counter.builder("holdfast.job.overruns")
-            .description("Runs that were still active when a later tick was due")
-            .tag("job", job)
-            .register(registry);
-    timeouts =
-        Counter.builder("holdfast.job.timeouts")
-            .description("Runs that exceeded their time limit")
-            .tag("job", job)
-            .register(registry);
+        meters.counter(
+            "holdfast.job.overruns", "Runs that were still active when a later tick was due");
+    timeouts = meters.counter("holdfast.job.timeouts", "Runs that exceeded their time limit");
     skipped =
-        Counter.builder("holdfast.job.skipped")
-            .description(
-                "Ticks skipped because there was no leader or the previous run was still active")
-            .tag("job", job)
-            .register(registry);
+        meters.counter(
+            "holdfast.job.skipped",
+            "Ticks skipped because there was no leader or the previous run was still active");
   }
 
   /** Registers the meters of {@code job}. The options must have a registry. */
@@ -64,10 +49,7 @@ public final class JobMeters implements JobListener {
 
   @Override
   public void ended(Result how, Duration took) {
-    Timer timer = runs.get(how);
-    if (timer != null) {
-      timer.record(took);
-    }
+    runs.apply(how).record(took);
   }
 
   @Override
@@ -87,7 +69,6 @@ public final class JobMeters implements JobListener {
 
   @Override
   public void removed() {
-    runs.values().forEach(registry::remove);
-    List.of(lateness, skipped, overruns, timeouts).forEach(registry::remove);
+    meters.removeAll();
   }
 }

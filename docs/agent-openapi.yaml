@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: Holdfast agent
   version: '1'
-  description: Locks, elections, groups and settings for local programs. See guide/agent.md. Requests have no body.
+  description: Locks, elections, groups and settings for local programs. See reference/agent.md. Requests have no body.
   license: { name: Apache-2.0 }
 servers:
   - url: http://127.0.0.1:4280
@@ -21,6 +21,8 @@ paths:
         - $ref: '#/components/parameters/value'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/acquire/read-locks/{name}:
     post:
@@ -35,6 +37,8 @@ paths:
         - $ref: '#/components/parameters/wait'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/acquire/write-locks/{name}:
     post:
@@ -49,6 +53,8 @@ paths:
         - $ref: '#/components/parameters/wait'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/acquire/semaphores/{name}:
     post:
@@ -64,6 +70,8 @@ paths:
         - $ref: '#/components/parameters/permits'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/acquire/elections/{name}:
     post:
@@ -79,6 +87,8 @@ paths:
         - $ref: '#/components/parameters/value'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/acquire/groups/{name}:
     post:
@@ -93,6 +103,8 @@ paths:
         - $ref: '#/components/parameters/value'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/renew/{id}:
     post:
@@ -102,6 +114,8 @@ paths:
         - $ref: '#/components/parameters/hold'
       responses:
         '200': { $ref: '#/components/responses/Hold' }
+        '409': { $ref: '#/components/responses/Busy' }
+        '410': { $ref: '#/components/responses/Gone' }
         default: { $ref: '#/components/responses/Error' }
   /v1/release/{id}:
     post:
@@ -109,6 +123,7 @@ paths:
       summary: End a hold or the wait for it
       parameters:
         - $ref: '#/components/parameters/hold'
+        - $ref: '#/components/parameters/receipt'
       responses:
         '200': { $ref: '#/components/responses/Released' }
         default: { $ref: '#/components/responses/Error' }
@@ -170,6 +185,7 @@ paths:
         - $ref: '#/components/parameters/value'
       responses:
         '200': { $ref: '#/components/responses/Stream' }
+        '409': { $ref: '#/components/responses/Busy' }
         default: { $ref: '#/components/responses/Error' }
   /v1/elections/{name}:
     get:
@@ -189,6 +205,7 @@ paths:
         - $ref: '#/components/parameters/value'
       responses:
         '200': { $ref: '#/components/responses/Stream' }
+        '409': { $ref: '#/components/responses/Busy' }
         default: { $ref: '#/components/responses/Error' }
   /v1/semaphores/{name}:
     post:
@@ -200,6 +217,7 @@ paths:
         - $ref: '#/components/parameters/permits'
       responses:
         '200': { $ref: '#/components/responses/Stream' }
+        '409': { $ref: '#/components/responses/Busy' }
         default: { $ref: '#/components/responses/Error' }
 components:
   parameters:
@@ -222,12 +240,16 @@ components:
       in: query
       description: A random ID, new for each hold. A retry with the same ID takes no second hold.
       schema: { type: string, pattern: '^[A-Za-z0-9_-]{1,64}$' }
-      example: 7f3a9c
+    receipt:
+      name: receipt
+      in: query
+      description: The receipt of the grant, with which a restarted agent can release the hold.
+      schema: { type: string }
     ttl:
       name: ttl
       in: query
       description: How long the hold lasts without a renewal, from 100ms to 1d. The default is the agent's --ttl.
-      schema: { type: string }
+      schema: { $ref: '#/components/schemas/Duration' }
       example: 10s
     owner:
       name: owner
@@ -239,13 +261,13 @@ components:
       name: at_most
       in: query
       description: The time after which the hold ends even if it is renewed.
-      schema: { type: string }
+      schema: { $ref: '#/components/schemas/Duration' }
       example: 5m
     wait:
       name: wait
       in: query
       description: How long to wait for the grant. 0 only tries, and by default there is no limit.
-      schema: { type: string }
+      schema: { $ref: '#/components/schemas/Duration' }
       example: 30s
     value:
       name: value
@@ -258,7 +280,7 @@ components:
       in: query
       required: true
       description: The total number of permits.
-      schema: { type: integer, minimum: 1 }
+      schema: { type: integer, minimum: 1, maximum: 10000 }
       example: 3
     version:
       name: version
@@ -269,108 +291,132 @@ components:
     poll:
       name: wait
       in: query
-      description: How long to wait for a change.
-      schema: { type: string, default: 30s }
+      description: How long to wait for a change. The default is 30s.
+      schema: { $ref: '#/components/schemas/Duration' }
       example: 30s
   responses:
     Hold:
       description: Granted or renewed.
       content:
         application/json:
-          schema:
-            type: object
-            required: [id, ttl_ms, safe_ms, deadline_ms]
-            properties:
-              id: { type: string }
-              token: { type: string, description: "The fencing token. Tokens compare as strings." }
-              member: { type: string, description: "For a group, in place of the token." }
-              ttl_ms: { type: integer, format: int64, description: "The TTL." }
-              safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }
-              deadline_ms: { type: integer, format: int64, description: "Stop working this long after sending the request." }
+          schema: { $ref: '#/components/schemas/Hold' }
     Released:
       description: The hold has ended.
       content:
         application/json:
-          schema:
-            type: object
-            required: [released]
-            properties:
-              released: { type: boolean, description: "False if it had expired, was lost or was never granted." }
+          schema: { $ref: '#/components/schemas/Released' }
     Holder:
       description: The holder or leader, if there is one. Only a watch has a version.
       content:
         application/json:
-          schema:
-            type: object
-            required: [name, held]
-            properties:
-              name: { type: string }
-              held: { type: boolean, description: "Whether there is one." }
-              token: { type: string, description: "The fencing token. Tokens compare as strings." }
-              owner: { type: string }
-              value: { type: string }
-              value_base64: { type: string, description: "Replaces value if that is not UTF-8." }
-              version: { type: string, description: "Identifies this state, for the next watch." }
+          schema: { $ref: '#/components/schemas/Holder' }
     Members:
       description: The members.
       content:
         application/json:
-          schema:
-            type: object
-            required: [name, members, version]
-            properties:
-              name: { type: string }
-              members:
-                type: array
-                items:
-                  type: object
-                  required: [member, owner]
-                  properties:
-                    member: { type: string }
-                    owner: { type: string }
-                    value: { type: string }
-                    value_base64: { type: string, description: "Replaces value if that is not UTF-8." }
-              version: { type: string, description: "Identifies this state, for the next watch." }
+          schema: { $ref: '#/components/schemas/Members' }
     Settings:
       description: The settings.
       content:
         application/json:
-          schema:
-            type: object
-            required: [name, current, values, version]
-            properties:
-              name: { type: string }
-              current: { type: boolean, description: "False while the values may be outdated." }
-              values: { type: object, additionalProperties: { type: string } }
-              version: { type: string, description: "Identifies this state, for the next watch." }
+          schema: { $ref: '#/components/schemas/Settings' }
     Health:
       description: The store answers.
       content:
         application/json:
-          schema:
-            type: object
-            required: [status]
-            properties:
-              status: { type: string, enum: [ok] }
+          schema: { $ref: '#/components/schemas/Health' }
     Stream:
       description: One object on each line, until the lock is lost or the caller disconnects.
       content:
         application/x-ndjson:
-          schema:
-            type: object
-            required: [event, token, safe_ms, deadline_ms]
-            properties:
-              event: { type: string, enum: [granted, heartbeat, lost] }
-              token: { type: string, description: "The fencing token. Tokens compare as strings." }
-              safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }
-              deadline_ms: { type: integer, format: int64, description: "Stop working this long after sending the request." }
-              reason: { type: string, description: "Why it was lost." }
+          schema: { $ref: '#/components/schemas/StreamEvent' }
     Error:
-      description: 400 bad input, 403 forbidden, 409 busy, 410 the hold has ended, 503 unavailable or at a limit.
+      description: 400 bad input, 403 forbidden, 503 unavailable or at a limit.
       content:
         application/json:
-          schema:
+          schema: { $ref: '#/components/schemas/Error' }
+    Busy:
+      description: The lock stayed busy, a retry replaced this request, or the hold has not been granted yet.
+      content:
+        application/json:
+          schema: { $ref: '#/components/schemas/Error' }
+    Gone:
+      description: The hold has ended, or this agent does not know it. Stop the work and release it.
+      content:
+        application/json:
+          schema: { $ref: '#/components/schemas/Error' }
+  schemas:
+    Duration:
+      type: string
+      pattern: '^(0|[0-9]{1,18}(ns|us|ms|s|m|h|d))$'
+    Hold:
+      type: object
+      required: [id, ttl_ms, safe_ms, deadline_ms]
+      properties:
+        id: { type: string }
+        token: { type: string, description: "The fencing token. Tokens compare as strings." }
+        receipt: { type: string, description: "Pass it to the release. A group has none." }
+        member: { type: string, description: "For a group, in place of the token." }
+        ttl_ms: { type: integer, format: int64, description: "The TTL." }
+        safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }
+        deadline_ms: { type: integer, format: int64, description: "Stop working this long after sending the request." }
+    Released:
+      type: object
+      required: [released]
+      properties:
+        released: { type: boolean, description: "False if it had expired, was lost or was never granted." }
+        warning: { type: string, description: "Present if the hold may still be held. Says how to free it." }
+    Holder:
+      type: object
+      required: [name, held]
+      properties:
+        name: { type: string }
+        held: { type: boolean, description: "Whether there is one." }
+        token: { type: string, description: "The fencing token. Tokens compare as strings." }
+        owner: { type: string }
+        value: { type: string }
+        value_base64: { type: string, description: "Replaces value if that is not UTF-8." }
+        version: { type: string, description: "Identifies this state, for the next watch." }
+    Members:
+      type: object
+      required: [name, members, version]
+      properties:
+        name: { type: string }
+        members:
+          type: array
+          items:
             type: object
-            required: [error]
+            required: [member, owner]
             properties:
-              error: { type: string }
+              member: { type: string }
+              owner: { type: string }
+              value: { type: string }
+              value_base64: { type: string, description: "Replaces value if that is not UTF-8." }
+        version: { type: string, description: "Identifies this state, for the next watch." }
+    Settings:
+      type: object
+      required: [name, current, values, version]
+      properties:
+        name: { type: string }
+        current: { type: boolean, description: "False while the values may be outdated." }
+        values: { type: object, additionalProperties: { type: string } }
+        version: { type: string, description: "Identifies this state, for the next watch." }
+    Health:
+      type: object
+      required: [status]
+      properties:
+        status: { type: string, enum: [ok] }
+    StreamEvent:
+      type: object
+      required: [event, token, safe_ms, deadline_ms]
+      properties:
+        event: { type: string, enum: [granted, heartbeat, lost] }
+        token: { type: string, description: "The fencing token. Tokens compare as strings." }
+        safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }
+        deadline_ms: { type: integer, format: int64, description: "Stop working this long after sending the request." }
+        reason: { type: string, description: "Why it was lost." }
+    Error:
+      type: object
+      required: [error]
+      properties:
+        error: { type: string }

@@ -5,7 +5,7 @@ import {readFileSync} from 'node:fs';
 import {after, test} from 'node:test';
 import {home, scratch, start, until} from './support.js';
 
-const [init, nodes, lock, addApp, password, finish, renew] = [...readFileSync(`${home}/docs/operations/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
+const [init, nodes, lock, addApp, password, finish, renew, ...stages] = [...readFileSync(`${home}/docs/operations/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
   .map(([, block]) => block);
 const shell = script => start('bash', ['-ec', script], {PATH: `${home}/bin:${process.env.PATH}`});
 const certificate = () => readFileSync(`${scratch}/secure/n1/node.pem`, 'utf8');
@@ -38,6 +38,21 @@ test('adds an application whose printed command takes a lock', async () => {
   const [command] = (await shell(addApp).exits(0)).match(/\. secure\/billing\.env .*/);
 
   assert.match(await until(() => command, () => shell(command).exits(0)), /^held$/m);
+});
+
+test('replaces the CA while the nodes run', async () => {
+  const reloads = () => cluster.output.match(/Reloaded users and certificates/g).length;
+  await until(() => 'the earlier reloads', () => reloads() >= 6);
+  await shell('cp secure/ca.pem leaked.pem').exits(0);
+
+  for (const stage of stages.filter(block => block.includes('replace-ca'))) {
+    const before = reloads();
+    await shell(stage).exits(0);
+    await until(() => `three reloads:\n${cluster.output}`, () => reloads() >= before + 3);
+    assert.match(await shell(lock).exits(0), /^held$/m);
+  }
+  await shell('openssl verify -x509_strict -CAfile secure/ca.pem secure/n?/node.pem').exits(0);
+  await shell('. secure/admin.env && holdfast kv ls --tls-ca leaked.pem').exits(3);
 });
 
 test('changes a password', async () => {

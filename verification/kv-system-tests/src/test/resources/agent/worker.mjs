@@ -1,7 +1,7 @@
-// Uses the lock of docs/guide/agent.md. With a counter's address it increments that; without, it holds on.
+// Uses the lock of docs/reference/agent.md. With a counter's address it increments that; without, it holds on.
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withLock } from "./library.mjs";
+import { withLock } from "./lock.mjs";
 
 const counter = process.argv[2];
 

@@ -67,7 +67,8 @@ class AgentIT {
       Process agent = agent(node.url().orElseThrow(), address);
       Files.writeString(directory.resolve("example.py"), example("python", address));
       Files.writeString(directory.resolve("example.go"), example("go", address));
-      Files.writeString(directory.resolve("example.mjs"), example("js", address));
+      Files.writeString(directory.resolve("lock.mjs"), example("js", address));
+      Files.writeString(directory.resolve("example.mjs"), example("js", "./lock.mjs", address));
 
       String hold = "\\{\"id\":.*\"token\":\"" + TOKEN + "\",.*";
       assertLinesMatch(
@@ -135,6 +136,9 @@ class AgentIT {
       for (Process caller : callers) {
         assertTrue(caller.inputReader().ready(), "the caller is still working");
         assertEquals("stopped", caller.inputReader().readLine());
+      }
+      for (Process caller : callers) {
+        assertEquals(1, caller.waitFor(), "a loss must be an error");
       }
     }
   }
@@ -253,8 +257,11 @@ class AgentIT {
 
   private static String example(String language, String route, InetSocketAddress agent)
       throws IOException {
+    String pages =
+        Files.readString(Path.of("../../docs/guide/agent.md"))
+            + Files.readString(Path.of("../../docs/reference/agent.md"));
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("../..", "docs/guide/agent.md")))
+        .matcher(pages)
         .results()
         .map(block -> block.group(1))
         .filter(code -> code.contains(route))
@@ -272,9 +279,7 @@ class AgentIT {
     Files.writeString(
         directory.resolve("example.go"),
         example("go", goAgent).replace("func main()", "func example()"));
-    Files.writeString(
-        directory.resolve("library.mjs"),
-        example("js", pythonAgent).replaceAll("(?s)\nawait withLock.*", ""));
+    Files.writeString(directory.resolve("lock.mjs"), example("js", pythonAgent));
     run("go", "build", "-o", goWorker(), "worker.go", "example.go");
   }
 

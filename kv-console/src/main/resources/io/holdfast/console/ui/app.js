@@ -27,7 +27,7 @@ let pending = new AbortController();
 async function request(name, parameters, signal) {
   const response = await fetch(`/ui/api/${name}?${new URLSearchParams(parameters)}`,
     {signal, headers: authorization ? {authorization} : {}});
-  if (!response.ok) throw Object.assign(new Error(await response.text()), {status: response.status});
+  if (!response.ok) throw Object.assign(new Error((await response.text()).trim()), {status: response.status});
   return response.json();
 }
 

@@ -1,8 +1,19 @@
 // Builds and formats page content. Strings always become text nodes, never markup.
 
+// Control characters and those that change the direction of the text, which the commands escape too.
+const UNSAFE = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+const ESCAPES = {'\n': '\\n', '\r': '\\r', '\t': '\\t'};
+const KEEPS_LAYOUT = ['code', 'del', 'ins', 'div'];
+
+const escaped = (text, layout) => text.replace(UNSAFE, each =>
+  layout && '\n\t'.includes(each) ? each : ESCAPES[each] ?? `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 function fill(element, attributes, children) {
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  element.append(...children.flat(Infinity).filter(child => child !== false && child != null));
+  for (const [name, value] of Object.entries(attributes)) {
+    element.setAttribute(name, name === 'title' ? escaped(String(value), true) : value);
+  }
+  element.append(...children.flat(Infinity).filter(child => child !== false && child != null)
+    .map(child => typeof child === 'string' ? escaped(child, KEEPS_LAYOUT.includes(element.localName)) : child));
   return element;
 }
 

@@ -1,5 +1,5 @@
 // The partitions of all buckets, and their owners.
-import {badge, h, muted, paged} from './dom.js';
+import {badge, count, h, muted, paged} from './dom.js';
 
 const STATES = {
   owned: ['good', 'owned'],
@@ -8,12 +8,24 @@ const STATES = {
   unowned: ['bad', 'no owner'],
 };
 
+const state = id => badge(...STATES[id] ?? ['bad', id]);
+const summary = (title, counts, label, omitted) => h('section', {class: 'card'}, h('h2', {}, title),
+  h('p', {class: 'counts'},
+    counts.map(each => h('span', {}, label(each.name), ` ${count(each.partitions)}`)),
+    omitted > 0 && muted(`and ${count(omitted)} more`)));
+
 export async function partitions(route, load) {
-  return paged(route, await load('partitions'), 'No partition is assigned.', {
-    Partition: row => [row.name, !route.bucket && muted(` in ${row.bucket}`)],
-    State: row => badge(...STATES[row.state]),
-    Owner: row => row.member && [row.member, muted(` ${row.owner}`)],
-    'Assigned to': row => row.assignee,
-    Token: row => row.token && h('code', {}, row.token),
-  });
+  const page = await load('partitions');
+  return [
+    page.total > 0 && h('div', {class: 'tiles'},
+      summary('By state', page.states, state),
+      summary('By owner', page.owners, muted, page.ownerCount - page.owners.length)),
+    paged(route, page, 'No partition is assigned.', {
+      Partition: row => [h('span', {}, row.name), !route.bucket && muted(` in ${row.bucket}`)],
+      State: row => state(row.state),
+      Owner: row => row.member && [row.owner, muted(` ${row.member}`)],
+      'Assigned to': row => row.assignee !== row.member && [row.assigneeOwner, muted(` ${row.assignee}`)],
+      Token: row => row.token && h('code', {class: 'token'}, row.token),
+    }),
+  ];
 }

@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves locks, elections, groups and settings over HTTP; see {@code docs/guide/agent.md}. Requests
- * are confined to the listener's thread. {@link #listen} and {@link #close} are for the owner's
- * thread.
+ * Serves locks, elections, groups and settings over HTTP; see {@code docs/reference/agent.md}.
+ * Requests are confined to the listener's thread. {@link #listen} and {@link #close} are for the
+ * owner's thread.
  */
 final class Agent implements StreamService, AutoCloseable {
   static final String STOPPING = "the agent is shutting down";
@@ -115,9 +115,9 @@ final class Agent implements StreamService, AutoCloseable {
         new Route(
             "POST",
             "/v1/release/",
-            List.of(),
+            List.of("receipt"),
             false,
-            (exchange, id, none) -> holds.release(exchange, id)));
+            (exchange, id, given) -> holds.release(exchange, id, given.receipt())));
     all.add(watch("elections", (exchange, name) -> Topics.holder(clients.elections, name)));
     all.add(watch("groups", this::members));
     all.add(watch("settings", this::settings));
@@ -154,7 +154,7 @@ final class Agent implements StreamService, AutoCloseable {
               "not found: the paths begin with "
                   + routes.stream().map(Route::path).distinct().collect(Collectors.joining(", "))));
     } else if (route.isEmpty()) {
-      String allowed = found.get(0).method();
+      String allowed = found.stream().map(Route::method).sorted().collect(Collectors.joining(", "));
       exchange.respond(error(405, "this path supports only " + allowed), allowed);
     } else {
       try {
@@ -212,7 +212,7 @@ final class Agent implements StreamService, AutoCloseable {
   private LongPoll.Topic settings(Exchange exchange, String bucket) {
     var view = clients.views.borrow(bucket);
     exchange.onClose(view::giveBack);
-    return Topics.settings(view.client, bucket);
+    return Topics.settings(view.client, clients.store, bucket);
   }
 
   private Locks client(Kind kind) {

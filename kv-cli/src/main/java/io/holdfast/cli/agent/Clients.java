@@ -9,6 +9,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.Leases;
+import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.Mutex;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The Java clients behind the agent. Each owner and TTL has its own, so that the store shows the
@@ -40,6 +42,7 @@ final class Clients {
    */
   record Attempt(CompletableFuture<Optional<Claim>> result, Runnable withdraw, Runnable done) {}
 
+  final KeyValueStore store;
   final Locks locks;
 
   /** An election is a mutex in another bucket. */
@@ -55,6 +58,7 @@ final class Clients {
   private final Pool<Identity, Leases> leaseClients;
 
   Clients(KeyValueStore store, LocksOptions options, Loop loop) {
+    this.store = store;
     this.loop = loop;
     this.defaults = options;
     this.locks = Locks.on(store, options);
@@ -144,13 +148,43 @@ final class Clients {
       Mutex mutex = client.mutex(request.name).withValue(request.value);
       return wait.isZero() ? mutex.tryAcquireAsync() : mutex.tryAcquireAsync(wait);
     }
-    Acquirable shared =
-        request.kind == Kind.SEMAPHORE
-            ? client.semaphore(request.name, request.permits)
-            : request.kind == Kind.READ_LOCK
-                ? client.readWriteLock(request.name).readLock()
-                : client.readWriteLock(request.name).writeLock();
+    Acquirable shared = shared(client, request.kind, request.name, request.permits);
     return wait.isZero() ? shared.tryAcquireAsync() : shared.tryAcquireAsync(wait);
+  }
+
+  private static Acquirable shared(Locks client, Kind kind, String name, int permits) {
+    return switch (kind) {
+      case SEMAPHORE -> client.semaphore(name, permits);
+      case READ_LOCK -> client.readWriteLock(name).readLock();
+      default -> client.readWriteLock(name).writeLock();
+    };
+  }
+
+  /** Ends the grant of a receipt, and no later one. Completes with whether it was still held. */
+  CompletableFuture<Boolean> release(Receipt receipt) {
+    String name = receipt.name();
+    if (receipt.kind() == Kind.LOCK || receipt.kind() == Kind.ELECTION) {
+      Locks client = receipt.kind() == Kind.LOCK ? locks : elections;
+      return client
+          .holderAsync(name)
+          .thenCompose(
+              found -> evict(found.stream(), receipt, holder -> client.evictAsync(name, holder)));
+    }
+    Acquirable shared = shared(locks, receipt.kind(), name, receipt.permits());
+    return shared
+        .statusAsync()
+        .thenCompose(status -> evict(status.holders().stream(), receipt, shared::evictAsync));
+  }
+
+  private static CompletableFuture<Boolean> evict(
+      Stream<LockStatus.Holder> holders,
+      Receipt receipt,
+      Function<LockStatus.Holder, CompletableFuture<Boolean>> eviction) {
+    return holders
+        .filter(holder -> holder.token().toString().equals(receipt.token()))
+        .findFirst()
+        .map(eviction)
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   /**

@@ -80,6 +80,11 @@ record Parameters(Map<String, String> values) {
     return limit;
   }
 
+  @Nullable Receipt receipt() {
+    String text = values.getOrDefault("receipt", "");
+    return text.isEmpty() ? null : Receipt.parse(text);
+  }
+
   @Nullable String version() {
     return values.get("version");
   }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Serves acquire, renew and release by ID. Confined to the loop. */
@@ -19,6 +20,11 @@ final class TimedHolds {
   private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
 
   private static final String RELEASED = "it was released";
+  private static final String UNKNOWN =
+      "it was released before it was granted, or the agent has restarted. After a restart, it may be held until its TTL ends: release it with ?receipt=RECEIPT, or with 'holdfast lock evict NAME --holder TOKEN'";
+  private static final String UNCONFIRMED =
+      "the store has not confirmed the release yet. If the agent stops first, the hold lasts until"
+          + " its TTL ends, or until you release it with ?receipt=RECEIPT";
 
   private final Clients clients;
   private final Loop loop;
@@ -77,37 +83,65 @@ final class TimedHolds {
   }
 
   /** Can be repeated, and can precede its acquire. */
-  void release(Exchange exchange, String id) {
+  void release(Exchange exchange, String id, @Nullable Receipt receipt) {
     TimedHold hold = holds.get(Parameters.checkId(id));
     if (hold == null) {
-      String reason = ended.get(id);
-      if (reason == null) {
-        remove(id, "it was released before it was granted, or the agent has restarted");
-      }
-      exchange.respond(released(RELEASED.equals(reason)));
+      releaseEnded(exchange, id, receipt);
       return;
     }
-    Answer answer = released(hold.isGranted());
-    var confirmed = hold.end(hold.isGranted() ? RELEASED : "it was released before it was granted");
+    boolean held = hold.isGranted();
+    var confirmed = hold.end(held ? RELEASED : "it was released before it was granted");
     hold.answer(gone(id));
-    var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(answer));
+    var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(released(held, UNCONFIRMED)));
     var unused =
         confirmed.whenCompleteAsync(
             (outcome, retriedUntilTheLeaseEnds) -> {
               timer.cancel();
-              exchange.respond(answer);
+              exchange.respond(released(held));
             },
             loop);
+  }
+
+  private void releaseEnded(Exchange exchange, String id, @Nullable Receipt receipt) {
+    String reason = ended.getOrDefault(id, UNKNOWN);
+    if (!reason.equals(UNKNOWN)) {
+      exchange.respond(released(reason.equals(RELEASED)));
+      return;
+    }
+    remove(id, UNKNOWN);
+    if (receipt == null) {
+      exchange.respond(released(false, UNKNOWN));
+      return;
+    }
+    var unused =
+        clients
+            .release(receipt)
+            .whenCompleteAsync(
+                (held, error) -> {
+                  if (error == null) {
+                    remove(id, held ? RELEASED : "it had ended before it was released");
+                  }
+                  exchange.respond(error == null ? released(held) : Responses.error(error));
+                },
+                loop);
   }
 
   private static Answer released(boolean held) {
     return Responses.json(200, Map.of("released", held));
   }
 
+  private static Answer released(boolean held, String warning) {
+    return Responses.json(200, new TreeMap<>(Map.of("released", held, "warning", warning)));
+  }
+
   private Answer gone(String id) {
-    String reason = ended.getOrDefault(id, "this agent does not know it, and may have restarted");
     return Responses.error(
-        410, "hold '" + id + "' has ended: " + reason + "; acquire again with a new id");
+        410,
+        "hold '"
+            + id
+            + "' cannot be used: "
+            + ended.getOrDefault(id, UNKNOWN)
+            + "; acquire again with a new id");
   }
 
   private void remove(String id, @Nullable String reason) {

@@ -3,6 +3,10 @@ package io.holdfast.cli.agent;
 import io.holdfast.cli.support.Json;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigView;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;
@@ -13,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The states that callers can read and watch, as JSON fields. */
 final class Topics {
@@ -73,13 +79,35 @@ final class Topics {
     return fields;
   }
 
-  static LongPoll.Topic settings(ConfigView view, String bucket) {
+  static LongPoll.Topic settings(ConfigView view, KeyValueStore store, String bucket) {
     return new LongPoll.Topic(
         () ->
             view.readyAsync(LOAD_TIMEOUT)
+                .applyToEither(failIfMissing(view, store, bucket), Function.identity())
                 .thenApply(ready -> values(view, bucket))
                 .toCompletableFuture(),
         changed -> view.onChange(">", difference -> changed.run())::close);
+  }
+
+  /** A view waits for its bucket to appear, which a caller would take for an outage. */
+  private static CompletableFuture<ConfigView.State> failIfMissing(
+      ConfigView view, KeyValueStore store, String bucket) {
+    var missing = new CompletableFuture<ConfigView.State>();
+    if (view.state() == ConfigView.State.LOADING) {
+      var unused =
+          store
+              .bucketAsync(bucket)
+              .whenComplete(
+                  (found, error) -> {
+                    if (error != null && Waiting.causeOf(error) instanceof NotFoundException) {
+                      missing.completeExceptionally(
+                          new InvalidArgumentException(
+                              "bucket '%1$s' does not exist: check the name, or create it with 'holdfast kv add %1$s --history 20'"
+                                  .formatted(bucket)));
+                    }
+                  });
+    }
+    return missing;
   }
 
   private static Map<String, Object> values(ConfigView view, String bucket) {

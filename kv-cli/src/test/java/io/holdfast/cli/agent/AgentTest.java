@@ -337,7 +337,9 @@ class AgentTest {
           403 | Host         | POST /v1/locks/a                | Host: 127.0.0.1.example.com
           403 | Host         | POST /v1/locks/a                | Accept: */*
           413 | bodies       | POST /v1/locks/a                | Host: localhost~Content-Length: 5
-          405 | GET and POST | OPTIONS /v1/locks/a             | Host: localhost
+          405 | GET, POST    | OPTIONS /v1/locks/a             | Host: localhost
+          405 | only GET     | OPTIONS /v1/health              | Host: localhost
+          400 | receipt      | POST /v1/release/a?receipt=abcd | Host: localhost
           405 | only POST    | GET /v1/semaphores/a            | Host: localhost
           404 | /v1/locks    | POST /v1/lock/a                 | Host: [::1]:4280
           400 | empty        | POST /v1/locks/                 | Host: localhost

@@ -87,10 +87,10 @@ class LongPollTest {
   }
 
   @Test
-  void shouldReturn503WithTheBucketNameWhenTheBucketIsMissing() throws Exception {
+  void shouldReturn400WithTheBucketNameWhenTheBucketIsMissing() throws Exception {
     var reply = agent.call("GET /v1/watch/settings/missing");
 
-    assertEquals(503, reply.status());
+    assertEquals(400, reply.status());
     assertTrue(reply.fields().get("error").toString().contains("missing"), reply.toString());
   }
 }

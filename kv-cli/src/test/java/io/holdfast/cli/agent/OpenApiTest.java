@@ -103,6 +103,9 @@ class OpenApiTest {
       String name = route.startsWith("GET") ? "held" : route.contains("renew") ? "locks" : id;
       var query = new StringJoiner("&", "?", "");
       for (Map<?, ?> parameter : queryParameters(each.getValue())) {
+        if (parameter.get("name").equals("receipt")) {
+          continue;
+        }
         query.add(
             parameter.get("name")
                 + "="

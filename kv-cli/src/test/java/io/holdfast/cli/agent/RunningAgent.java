@@ -31,10 +31,25 @@ final class RunningAgent implements AutoCloseable {
   final ThreadScheduler scheduler = ThreadScheduler.create("agent-test");
   final KeyValueStore store = InMemoryStore.open(scheduler);
   final Locks locks = Locks.on(store, LocksOptions.on(scheduler));
-  final Agent agent =
-      new Agent(store, LocksOptions.on(scheduler).owner("agent").leaseTtl(Duration.ofSeconds(3)));
-  final URI url =
-      URI.create(agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
+  Agent agent = newAgent();
+  URI url = listen();
+
+  private Agent newAgent() {
+    return new Agent(
+        store, LocksOptions.on(scheduler).owner("agent").leaseTtl(Duration.ofSeconds(3)));
+  }
+
+  private URI listen() {
+    return URI.create(
+        agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
+  }
+
+  /** Stops the agent as SIGTERM does, and starts another. */
+  void restart() {
+    agent.close();
+    agent = newAgent();
+    url = listen();
+  }
 
   /** A response with its first line. */
   record Reply(int status, String type, Map<String, Object> fields) {

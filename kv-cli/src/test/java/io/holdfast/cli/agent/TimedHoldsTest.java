@@ -8,6 +8,7 @@ import io.holdfast.cli.agent.RunningAgent.Reply;
 import io.holdfast.locks.Locks;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,40 @@ class TimedHoldsTest {
 
     assertTrue(locks.holder("a").isEmpty());
     assertGone("released", post("renew/" + grant.get("id")));
+  }
+
+  @Test
+  void shouldReleaseEveryKindOfLockByItsReceiptAfterARestart() throws Exception {
+    var receipts = new LinkedHashMap<String, Object>();
+    for (String lock :
+        List.of(
+            "locks/a%20b?",
+            "elections/e?", "read-locks/r?", "write-locks/w?", "semaphores/s?permits=1&")) {
+      receipts.put(lock, post("acquire/" + lock + "ttl=30m").ok().get("receipt"));
+    }
+    agent.restart();
+
+    int count = 0;
+    for (var each : receipts.entrySet()) {
+      String id = "hold" + count++;
+      String rival = "acquire/" + each.getKey().replace("read-", "write-") + "wait=0&id=rival" + id;
+      assertGone("may be held", post("renew/" + id));
+      for (int attempt = 0; attempt < 2; attempt++) {
+        var answer = post("release/" + id).ok();
+        assertEquals(false, answer.get("released"));
+        assertTrue(answer.get("warning").toString().contains("?receipt="), answer.toString());
+      }
+      assertEquals(409, post(rival).status());
+
+      release(id + "?receipt=" + each.getValue(), id);
+
+      post(rival).ok();
+      assertEquals(
+          Map.of("released", false),
+          post("release/late" + id + "?receipt=" + each.getValue()).ok());
+      post("renew/rival" + id).ok();
+      release("rival" + id);
+    }
   }
 
   @Test

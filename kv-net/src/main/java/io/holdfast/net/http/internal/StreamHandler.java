@@ -6,7 +6,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -102,10 +101,6 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
     }
     if (!HttpMessages.isWellFormed(request)) {
       reject(ctx, 400, "malformed request: expected 'POST /path HTTP/1.1' and valid headers");
-      return;
-    }
-    if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.POST)) {
-      reject(ctx, 405, "only GET and POST are supported");
       return;
     }
     try {

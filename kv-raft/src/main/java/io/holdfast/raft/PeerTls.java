@@ -13,6 +13,6 @@ import java.nio.file.Path;
  * @param authorities a PEM file of trusted CA certificates
  * @param certificate a PEM file with this node's certificate chain, valid for both server and
  *     client authentication
- * @param key a PEM file with the unencrypted PKCS #8 private key
+ * @param key a PEM file with the unencrypted private key
  */
 public record PeerTls(Path authorities, Path certificate, Path key) {}

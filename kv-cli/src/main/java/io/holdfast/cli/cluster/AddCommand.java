@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,
-    description = "Add a node and print its join token.",
+    description = "Add a node to the cluster and print its join token.",
     footer = {
       "%nStart the node on an empty directory with 'holdfast server --node NODE --join"
           + " TOKEN'. It catches up from the leader before it can vote. A two-node cluster"

@@ -1,14 +1,18 @@
 package io.holdfast.cli.cluster;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+
 import io.holdfast.cli.cluster.init.AddAppCommand;
 import io.holdfast.cli.cluster.init.AddNodeCommand;
 import io.holdfast.cli.cluster.init.InitCommand;
 import io.holdfast.cli.cluster.init.PasswordCommand;
 import io.holdfast.cli.cluster.init.RenewCommand;
+import io.holdfast.cli.cluster.init.ReplaceCaCommand;
 import io.holdfast.cli.cluster.local.KillCommand;
 import io.holdfast.cli.cluster.local.RestartCommand;
 import io.holdfast.cli.cluster.local.StartCommand;
 import io.holdfast.cli.cluster.local.StopCommand;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,14 +22,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
-    description = {
-      "Inspect and change a cluster's membership through any of its nodes.",
-      "With --dir, write and maintain a secured cluster's files, or run a trial cluster on this machine."
-    },
+    description = "Set up a secured cluster, change a cluster's members, or run a trial cluster.",
+    modelTransformer = ClusterCommand.GroupedHelp.class,
+    commandListHeading = "",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       InitCommand.class,
       RenewCommand.class,
+      ReplaceCaCommand.class,
       AddAppCommand.class,
       PasswordCommand.class,
       AddNodeCommand.class,
@@ -48,5 +52,31 @@ public final class ClusterCommand implements Runnable {
   public void run() {
     throw new CommandLine.ParameterException(
         spec.commandLine(), "holdfast cluster needs a command");
+  }
+
+  /** Lists the commands under a heading for each purpose. */
+  static final class GroupedHelp implements CommandLine.IModelTransformer {
+    /** The headings, by the first command of their group. */
+    private static final Map<String, String> HEADINGS =
+        Map.of(
+            "init", "Files of a secured cluster (--dir is the directory that 'init' writes):",
+            "status", "Members of a running cluster (--url is any of its nodes):",
+            "start", "A trial cluster on this machine (--dir holds its data and logs):");
+
+    @Override
+    public CommandSpec transform(CommandSpec spec) {
+      spec.usageMessage().sectionMap().put(SECTION_KEY_COMMAND_LIST, GroupedHelp::list);
+      return spec;
+    }
+
+    private static String list(CommandLine.Help help) {
+      String list = help.commandList();
+      for (var each : HEADINGS.entrySet()) {
+        String heading = "%n%s%n".formatted(each.getValue());
+        // A name may be wrapped in the escape codes for bold text.
+        list = list.replaceFirst("(?m)^  (\\e\\[\\d+m)*" + each.getKey() + "\\b", heading + "$0");
+      }
+      return list;
+    }
   }
 }

@@ -11,7 +11,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "remove",
     mixinStandardHelpOptions = true,
-    description = "Remove a node, whether or not it is running.")
+    description = {
+      "Remove a node from the cluster.",
+      "The node may be down. If it is running, stop it only after this command has returned."
+    })
 final class RemoveCommand extends NodeCommand<Void> {
   @Mixin private Confirmation confirmation = new Confirmation();
 

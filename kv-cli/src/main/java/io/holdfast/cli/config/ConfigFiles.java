@@ -1,7 +1,11 @@
 package io.holdfast.cli.config;
 
+import io.holdfast.cli.support.SecretText;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.SecretFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -11,19 +15,15 @@ import java.nio.file.attribute.PosixFilePermission;
 
 /** Reads configuration files and resolves the paths in them. */
 final class ConfigFiles {
-  private static final long MAX_BYTES = 4L << 20;
 
   private ConfigFiles() {}
 
-  /** Reads a UTF-8 file, without its byte order mark. */
+  /** Reads a text file, and ends each line with a line feed. */
   static String read(Path file) throws IOException {
-    if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {
-      throw new InvalidArgumentException(
-          file + " is larger than 4 MiB, the limit for a configuration file: check the path");
-    }
-    try {
-      String text = Files.readString(file).replaceAll("\r\n?", "\n");
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    try (var in = SecretText.reader(new ByteArrayInputStream(SecretFiles.bytes(file)))) {
+      var text = new StringWriter();
+      in.transferTo(text);
+      return text.toString().replaceAll("\r\n?", "\n");
     } catch (CharacterCodingException e) {
       throw new InvalidArgumentException(
           file + " is not valid UTF-8: convert it, or check the path", e);

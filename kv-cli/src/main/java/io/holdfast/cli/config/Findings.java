@@ -1,15 +1,17 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 
-/** Collects the errors and ignored keys of a configuration, so that one run reports them all. */
+/** Collects the errors and warnings of a configuration, so that one run reports them all. */
 final class Findings {
   private static final int MAX_SHOWN = 50;
 
   private final Set<String> errors = new LinkedHashSet<>();
+  private final List<String> warnings = new ArrayList<>();
   private final Set<String> ignored = new LinkedHashSet<>();
 
   void error(InvalidArgumentException error) {
@@ -20,13 +22,18 @@ final class Findings {
     ignored.add(key);
   }
 
-  /** Returns one warning for all ignored keys, if there are any. */
-  Optional<String> warning() {
-    return ignored.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "Ignoring nats-server settings that have no effect here: "
-                + String.join(", ", ignored));
+  void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  /** Returns the warnings, with one for all ignored keys. */
+  List<String> warnings() {
+    var all = new ArrayList<>(warnings);
+    if (!ignored.isEmpty()) {
+      all.add(
+          "Ignoring nats-server settings that have no effect here: " + String.join(", ", ignored));
+    }
+    return all;
   }
 
   /** Throws the errors, one per line, if there are any. */

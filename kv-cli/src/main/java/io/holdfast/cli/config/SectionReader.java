@@ -271,6 +271,11 @@ final class SectionReader {
     findings.error(error(node, key, what));
   }
 
+  /** Warns of a value that is valid, but probably not what was meant. */
+  void warn(Node node, String key, String what) {
+    findings.warn(String.valueOf(error(node, key, what).getMessage()));
+  }
+
   /** Accepts a key that has no effect, with a warning if it is present. */
   void ignore(String key, String hint) {
     if (node(key) != null) {

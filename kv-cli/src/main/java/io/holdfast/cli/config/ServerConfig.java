@@ -125,7 +125,7 @@ public record ServerConfig(
     fields.rejectUnknownKeys();
     findings.throwErrors();
     var warnings = new ArrayList<>(warnings(clear));
-    findings.warning().ifPresent(warnings::add);
+    warnings.addAll(findings.warnings());
     return new ServerConfig(settings, access, tls.options(), warnings, files);
   }
 

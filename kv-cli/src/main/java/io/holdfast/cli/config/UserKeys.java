@@ -1,5 +1,6 @@
 package io.holdfast.cli.config;
 
+import io.holdfast.cli.support.SecretText;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.Proof;
@@ -137,6 +138,7 @@ final class UserKeys {
 
   private String secret(Node node, String key, SectionReader where) {
     String text = where.text(node, key);
+    SecretText.doubt(text).ifPresent(doubt -> where.warn(node, key, doubt));
     if (!text.startsWith("$2")) {
       clear.add(node.place().file());
     }

@@ -50,7 +50,7 @@ final class ClusterFlags {
   @Option(
       names = "--cluster-tls-key",
       paramLabel = "FILE",
-      description = "Private key of the node's certificate, PKCS #8 in PEM format.")
+      description = "Private key of the node's certificate, in PEM format.")
   private @Nullable Path key;
 
   @Option(

@@ -1,9 +1,9 @@
 package io.holdfast.cli.server;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.SecretFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +14,6 @@ import java.util.Map;
  * preserve them.
  */
 record FileVersions(Map<Path, Bytes> contents) {
-  private static final int MAX_BYTES = 4 << 20;
 
   /** Reads the files. One that is unreadable counts as empty. */
   static FileVersions of(Collection<Path> files) {
@@ -24,9 +23,9 @@ record FileVersions(Map<Path, Bytes> contents) {
   }
 
   private static Bytes read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      return Bytes.wrap(in.readNBytes(MAX_BYTES));
-    } catch (IOException e) {
+    try {
+      return Bytes.wrap(SecretFiles.bytes(file));
+    } catch (IOException | InvalidArgumentException e) {
       return Bytes.wrap(new byte[0]);
     }
   }

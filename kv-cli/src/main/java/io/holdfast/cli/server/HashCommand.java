@@ -1,14 +1,12 @@
 package io.holdfast.cli.server;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.SecretText;
 import io.holdfast.cli.support.Terminal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.Secret;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +31,12 @@ public final class HashCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Console terminal = Terminal.console();
-    String password = terminal == null ? firstLine() : typed(terminal);
+    String password =
+        terminal == null ? SecretText.firstLine(System.in, "the input") : typed(terminal);
+    SecretText.doubt(password)
+        .ifPresent(doubt -> spec.commandLine().getErr().println("warning: the secret " + doubt));
     spec.commandLine().getOut().println(Secret.hashOf(password));
     return ExitCode.DONE;
-  }
-
-  private static String firstLine() throws IOException {
-    var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    String line = input.readLine();
-    return line == null ? "" : line;
   }
 
   private static String typed(Console terminal) {

@@ -17,7 +17,7 @@ final class TlsFlags {
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      description = "Private key of the server certificate, PKCS #8 in PEM format.")
+      description = "Private key of the server certificate, in PEM format.")
   private @Nullable Path key;
 
   @Option(

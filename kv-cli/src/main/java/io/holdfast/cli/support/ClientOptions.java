@@ -1,6 +1,7 @@
 package io.holdfast.cli.support;
 
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
@@ -56,14 +57,22 @@ public final class ClientOptions {
 
   /** Connects to the store; callbacks run on {@code scheduler}. */
   public KeyValueStore connect(ThreadScheduler scheduler) throws InterruptedException {
-    return RemoteStore.connect(options(scheduler).build());
+    return connect(options(scheduler));
+  }
+
+  private KeyValueStore connect(RemoteOptions.Builder options) throws InterruptedException {
+    try {
+      return RemoteStore.connect(options.build());
+    } catch (UnauthorisedException e) {
+      throw login.explain(e);
+    }
   }
 
   /**
    * Connects like {@link #connect}, but keeps trying in the background if no server is reachable.
    */
   public KeyValueStore connectInBackground(ThreadScheduler scheduler) throws InterruptedException {
-    return RemoteStore.connect(options(scheduler).connectInBackground().build());
+    return connect(options(scheduler).connectInBackground());
   }
 
   private RemoteOptions.Builder options(ThreadScheduler scheduler) {
@@ -80,7 +89,11 @@ public final class ClientOptions {
 
   /** Connects to the server's cluster administration API. */
   public RemoteCluster cluster(ThreadScheduler scheduler) throws InterruptedException {
-    return RemoteCluster.connect(options(scheduler).build(), scheduler);
+    try {
+      return RemoteCluster.connect(options(scheduler).build(), scheduler);
+    } catch (UnauthorisedException e) {
+      throw login.explain(e);
+    }
   }
 
   /** An action that needs a store. */

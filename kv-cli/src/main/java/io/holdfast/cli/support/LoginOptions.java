@@ -1,10 +1,11 @@
 package io.holdfast.cli.support;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.tls.ClientTls;
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,8 +71,7 @@ final class LoginOptions {
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      description =
-          "Private key of the client certificate, PKCS #8 in PEM format (HOLDFAST_TLS_KEY).")
+      description = "Private key of the client certificate, in PEM format (HOLDFAST_TLS_KEY).")
   private @Nullable Path key;
 
   @Option(
@@ -86,6 +86,9 @@ final class LoginOptions {
   private @Nullable String domain;
 
   private String variablePrefix = "HOLDFAST_";
+
+  /** Kept because a pipe can be read only once. */
+  private @Nullable String firstSecret;
 
   /** Returns options without flags that read variables such as {@code <prefix>USER}. */
   static LoginOptions fromEnvironment(String prefix) {
@@ -147,14 +150,30 @@ final class LoginOptions {
     }
   }
 
-  /** Returns a supplier that reads the file each time, or else the fixed value, or else null. */
-  private static @Nullable Supplier<String> secret(@Nullable Path file, @Nullable String fixed) {
-    if (file == null) {
-      return fixed == null ? null : () -> fixed;
+  /** Returns a supplier of the file's first line, or else of the fixed value, or else null. */
+  private @Nullable Supplier<String> secret(@Nullable Path file, @Nullable String fixed) {
+    if (file != null && Files.isRegularFile(file)) {
+      // Fail at once, instead of in each connection attempt.
+      firstSecret = firstLine(file);
+      return () -> firstLine(file);
     }
-    // Fail at once, instead of in each connection attempt.
-    firstLine(file);
-    return () -> firstLine(file);
+    if (file == null && fixed == null) {
+      return null;
+    }
+    if (firstSecret == null) {
+      firstSecret = file == null ? Objects.requireNonNull(fixed) : firstLine(file);
+    }
+    String once = firstSecret;
+    return () -> once;
+  }
+
+  /** Adds the likely cause to a refused login, if the password or token suggests one. */
+  UnauthorisedException explain(UnauthorisedException refusal) {
+    String secret = user() == null ? "; the token " : "; the password ";
+    return Optional.ofNullable(firstSecret)
+        .flatMap(SecretText::doubt)
+        .map(doubt -> new UnauthorisedException(refusal.getMessage() + secret + doubt))
+        .orElse(refusal);
   }
 
   private Supplier<String> password(String name) {
@@ -196,9 +215,9 @@ final class LoginOptions {
   }
 
   private static String firstLine(Path file) {
-    try (BufferedReader reader = Files.newBufferedReader(file)) {
-      String line = reader.readLine();
-      if (line == null || line.isEmpty()) {
+    try (InputStream in = Files.newInputStream(file)) {
+      String line = SecretText.firstLine(in, file);
+      if (line.isEmpty()) {
         throw new InvalidArgumentException(
             file + " has an empty first line; expected a password or token");
       }

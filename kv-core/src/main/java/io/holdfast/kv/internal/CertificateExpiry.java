@@ -4,8 +4,6 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.tls.PemFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param authority whether it is a CA's certificate, rather than the node's own
  */
 public record CertificateExpiry(Path file, boolean authority, Instant start, Instant end) {
-  /** How long before the end the warnings begin. */
+  /** How long before the end the warnings begin, at most. */
   public static final Duration NOTICE = Duration.ofDays(30);
 
   /** What to do about a certificate that expires. */
@@ -58,7 +56,7 @@ public record CertificateExpiry(Path file, boolean authority, Instant start, Ins
   }
 
   /**
-   * Reads the certificates of a PEM file, which may also hold a key.
+   * Reads the certificates of a DER file, or of a PEM file, which may also hold a key.
    *
    * @throws InvalidArgumentException if it is unreadable or has no certificate
    */
@@ -67,10 +65,16 @@ public record CertificateExpiry(Path file, boolean authority, Instant start, Ins
     try {
       var factory = CertificateFactory.getInstance("X.509");
       var found = new ArrayList<X509Certificate>();
-      var blocks = BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+      var blocks = BLOCK.matcher(SecretFiles.ascii(file));
       while (blocks.find()) {
         var in = new ByteArrayInputStream(Base64.getMimeDecoder().decode(blocks.group(1)));
         found.add((X509Certificate) factory.generateCertificate(in));
+      }
+      byte[] content = SecretFiles.bytes(file);
+      if (found.isEmpty() && content.length > 0 && content[0] == Der.SEQUENCE) {
+        factory
+            .generateCertificates(new ByteArrayInputStream(content))
+            .forEach(each -> found.add((X509Certificate) each));
       }
       if (found.isEmpty()) {
         throw new CertificateException("no CERTIFICATE block in " + file);
@@ -106,9 +110,10 @@ public record CertificateExpiry(Path file, boolean authority, Instant start, Ins
     return now.isAfter(end);
   }
 
-  /** Returns whether the certificate has expired or will within {@link #NOTICE}. */
+  /** Returns whether less than {@link #NOTICE} and less than a fifth of the lifetime remain. */
   public boolean isDue(Instant now) {
-    return isExpired(now.plus(NOTICE));
+    return isExpired(now.plus(NOTICE))
+        && isExpired(now.plus(Duration.between(start, end).dividedBy(5)));
   }
 
   /**

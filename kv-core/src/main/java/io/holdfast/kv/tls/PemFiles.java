@@ -35,8 +35,7 @@ public final class PemFiles {
                 .collect(Collectors.joining(" and "))
             + " cannot be used: "
             + cause(failure)
-            + "; expected certificates and an unencrypted PKCS #8 key in PEM (convert a key "
-            + "with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW')",
+            + "; expected certificates and an unencrypted key in PEM format (PKCS #8, PKCS #1 or SEC 1)",
         failure);
   }
 

@@ -1,16 +1,15 @@
 package io.holdfast.net.tls;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.CertifiedKey;
 import io.holdfast.kv.tls.KeyFiles;
 import io.holdfast.kv.tls.PemFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorities a PEM file of trusted CA certificates, or null for the JVM's trust store
  * @param certificate a PEM file with the client's certificate chain, or null for none
- * @param key a PEM file with that certificate's unencrypted PKCS #8 key, or null for none
+ * @param key a PEM file with that certificate's unencrypted key, or null for none
  * @param first whether the TLS handshake precedes the server's {@code INFO}
  */
 public record ClientTls(
@@ -61,7 +60,7 @@ public record ClientTls(
    * Returns a copy that presents a client certificate.
    *
    * @param certificateFile a PEM file with the certificate chain
-   * @param keyFile a PEM file with the unencrypted PKCS #8 key
+   * @param keyFile a PEM file with the unencrypted key
    * @return the new settings
    */
   public ClientTls withCertificate(Path certificateFile, Path keyFile) {
@@ -72,7 +71,7 @@ public record ClientTls(
    * Does the same as {@link #withCertificate}.
    *
    * @param certificateFile a PEM file with the certificate chain
-   * @param keyFile a PEM file with the unencrypted PKCS #8 key
+   * @param keyFile a PEM file with the unencrypted key
    * @return the new settings
    * @deprecated Use {@link #withCertificate}.
    */
@@ -155,14 +154,8 @@ public record ClientTls(
   private static KeyStore store(Path file) throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
-    try (InputStream in = Files.newInputStream(file)) {
-      int count = 0;
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        store.setCertificateEntry("authority-" + ++count, each);
-      }
-      if (count == 0) {
-        throw new GeneralSecurityException("no certificate in " + file);
-      }
+    for (Certificate each : CertificateExpiry.certificates(file)) {
+      store.setCertificateEntry("authority-" + store.size(), each);
     }
     return store;
   }

@@ -2,6 +2,8 @@ package io.holdfast.net.tls;
 
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.CertifiedKey;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
@@ -46,7 +48,9 @@ public final class ServerTls {
               .sslProvider(SslProvider.JDK)
               .protocols(PROTOCOLS);
       if (authorities != null) {
-        builder.trustManager(authorities.toFile()).clientAuth(ClientAuth.REQUIRE);
+        builder
+            .trustManager(CertificateExpiry.certificates(authorities))
+            .clientAuth(ClientAuth.REQUIRE);
       }
       return new ServerTls(options, builder.build());
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings of a server.
  *
  * @param certificate a PEM file with the server's certificate chain
- * @param key a PEM file with its unencrypted PKCS #8 key
+ * @param key a PEM file with its unencrypted key
  * @param authorities a PEM file of CAs for client certificates, or null if clients need no
  *     certificate
  * @param start when the handshake takes place
@@ -58,7 +58,7 @@ public record TlsOptions(
    * Creates settings that require TLS after {@code INFO}, without client certificates.
    *
    * @param certificate a PEM file with the server's certificate chain
-   * @param key a PEM file with its unencrypted PKCS #8 key
+   * @param key a PEM file with its unencrypted key
    * @return the settings
    */
   public static TlsOptions of(Path certificate, Path key) {

@@ -89,8 +89,8 @@ public final class CredentialReports {
     return List.of(
         new NodeCredentials(
             name,
-            certificates.end(false).orElse(null),
-            certificates.end(true).orElse(null),
+            certificates.reportedEnd(false).orElse(null),
+            certificates.reportedEnd(true).orElse(null),
             now == null ? "" : now.users(),
             now == null ? Map.of() : now.server().previousPasswords()));
   }

@@ -176,9 +176,21 @@ public final class NodeCertificates implements AutoCloseable {
     return Objects.requireNonNull(clients.tls());
   }
 
-  /** Returns when the first of the node's certificates, or of their CAs, expires. */
-  public Optional<Instant> end(boolean authority) {
-    return all()
+  /**
+   * Returns when the first of the node's certificates, or of their CAs, expires. Leaves out a
+   * short-lived one until it is due, because {@code status} warns of every date that is near.
+   */
+  public Optional<Instant> reportedEnd(boolean authority) {
+    Instant now = Instant.now();
+    return end(
+        authority,
+        all()
+            .filter(
+                each -> each.isDue(now) || !each.isExpired(now.plus(CertificateExpiry.NOTICE))));
+  }
+
+  private static Optional<Instant> end(boolean authority, Stream<CertificateExpiry> dates) {
+    return dates
         .filter(each -> each.authority() == authority)
         .map(CertificateExpiry::end)
         .min(Comparator.naturalOrder());
@@ -201,7 +213,7 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   private double remainingSeconds(boolean authority) {
-    return end(authority)
+    return end(authority, all())
         .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
         .orElse(Double.NaN);
   }

@@ -2,6 +2,7 @@ package io.holdfast.raft.link;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.CertifiedKey;
 import io.holdfast.kv.tls.KeyFiles;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +14,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,25 +103,27 @@ public final class LinkTls {
     PemFiles.require("certificate", certificate);
     PemFiles.require("key", key);
     try {
+      CertifiedKey shown = CertifiedKey.read(certificate, key);
+      var trusted = CertificateExpiry.certificates(authorities);
       SslContext accepting =
-          SslContextBuilder.forServer(certificate.toFile(), key.toFile())
+          SslContextBuilder.forServer(shown.key(), shown.chain())
               .sslProvider(SslProvider.JDK)
               .protocols(PROTOCOLS)
-              .trustManager(authorities.toFile())
+              .trustManager(trusted)
               .clientAuth(ClientAuth.REQUIRE)
               .build();
       SslContext connecting =
           SslContextBuilder.forClient()
               .sslProvider(SslProvider.JDK)
               .protocols(PROTOCOLS)
-              .trustManager(authorities.toFile())
-              .keyManager(certificate.toFile(), key.toFile())
+              .trustManager(trusted)
+              .keyManager(shown.key(), shown.chain())
               // LinkSecurity verifies the node name instead of the host name.
               .endpointIdentificationAlgorithm(null)
               .build();
       selfTest(accepting, connecting);
       return new Contexts(accepting, connecting);
-    } catch (IllegalArgumentException | SSLException e) {
+    } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       // The handshake's own error does not name the dates.
       CertificateExpiry.read(certificate, null).forEach(each -> each.requireValid(Instant.now()));
       throw PemFiles.unusable(e, certificate, key, authorities);

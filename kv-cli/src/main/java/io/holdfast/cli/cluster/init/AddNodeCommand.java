@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "add-node",
     mixinStandardHelpOptions = true,
     description = {
-      "Write the directory of another node beside those of 'cluster init'.",
+      "Write the files of another node, which 'cluster add' then adds.",
       "Prints how to add the node to the cluster and start it."
     },
     footer = "%nExample: holdfast cluster add-node --dir secure kv4")
@@ -59,13 +60,24 @@ public final class AddNodeCommand extends DirectoryCommand {
       }
     }
     members.add(node);
-    Map<String, String> files =
-        ClusterFiles.ofNode(
-            node,
-            members,
-            cluster.authority(),
-            cluster.read("ca.pem"),
-            cluster.read(newest + "/users.conf"));
+    var files =
+        new HashMap<>(
+            ClusterFiles.ofNode(
+                node,
+                members,
+                cluster.authority(),
+                CertificateAuthority.pem(cluster.certificates("ca.pem")),
+                cluster.read(newest + "/users.conf")));
+    // A login that was edited to name other URLs stays as it is.
+    String urls =
+        "(?m)^(export \\w+_URL='?|holdfast\\.url=)" + Pattern.quote(cluster.url()) + "(?='?$)";
+    for (String file : cluster.loginFiles()) {
+      String login = cluster.read(file);
+      String extended = login.replaceAll(urls, "$0,tls://" + node.client());
+      if (!extended.equals(login)) {
+        files.put(file, extended);
+      }
+    }
     return new Change(
         "Prepared node %s.%s"
             .formatted(

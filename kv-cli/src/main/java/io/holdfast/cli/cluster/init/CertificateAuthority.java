@@ -1,9 +1,10 @@
 package io.holdfast.cli.cluster.init;
 
-import static io.holdfast.cli.cluster.init.Der.oid;
-import static io.holdfast.cli.cluster.init.Der.sequence;
-import static io.holdfast.cli.cluster.init.Der.value;
+import static io.holdfast.kv.internal.Der.oid;
+import static io.holdfast.kv.internal.Der.sequence;
+import static io.holdfast.kv.internal.Der.value;
 
+import io.holdfast.kv.internal.Der;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
@@ -35,7 +37,6 @@ final class CertificateAuthority {
   private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
   private static final String ALGORITHM = "SHA256withECDSA";
-  private static final String NAME = "Holdfast CA";
 
   private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
   private static final String SUBJECT_KEY_ID = "551d0e";
@@ -63,7 +64,15 @@ final class CertificateAuthority {
 
   /** Creates an authority with a new key, whose certificates are issued as of {@code now}. */
   CertificateAuthority(Instant now) throws GeneralSecurityException {
-    this(new X500Principal("CN=" + NAME), newKeys(), now);
+    this(newKeys(), now);
+  }
+
+  /** The name is unique, because some clients choose among trusted CAs by name alone. */
+  private CertificateAuthority(KeyPair keys, Instant now) throws GeneralSecurityException {
+    this(
+        new X500Principal("CN=Holdfast CA " + HexFormat.of().formatHex(id(keys.getPublic()), 0, 4)),
+        keys,
+        now);
   }
 
   private CertificateAuthority(X500Principal name, KeyPair keys, Instant now) {
@@ -103,6 +112,11 @@ final class CertificateAuthority {
     return start.plus(NODE_VALIDITY).truncatedTo(ChronoUnit.SECONDS);
   }
 
+  /** Returns whether {@code certificate} is one of this authority's own. */
+  boolean owns(X509Certificate certificate) {
+    return certificate.getPublicKey().equals(keys.getPublic());
+  }
+
   /** Issues the authority's own certificate. Those with the same key are interchangeable. */
   Issued own() throws GeneralSecurityException {
     byte[] signsCertificatesAndLists = {1, 0x06};
@@ -122,22 +136,32 @@ final class CertificateAuthority {
   Issued issue(String node, List<String> hosts) throws GeneralSecurityException {
     byte[][] names =
         hosts.stream().distinct().map(CertificateAuthority::host).toArray(byte[][]::new);
+    return issue(new X500Principal("CN=" + node), value(Der.OCTET_STRING, sequence(names)));
+  }
+
+  private Issued issue(X500Principal subject, byte[] wrappedNames) throws GeneralSecurityException {
     KeyPair own = newKeys();
     return new Issued(
-        signNode(
-            new X500Principal("CN=" + node),
-            own.getPublic(),
-            value(Der.OCTET_STRING, sequence(names))),
+        signNode(subject, own.getPublic(), wrappedNames),
         pem("PRIVATE KEY", own.getPrivate().getEncoded()));
   }
 
   /** Issues a node's certificate again, with the same key and names. */
   String renew(X509Certificate node) throws GeneralSecurityException {
+    return signNode(node.getSubjectX500Principal(), node.getPublicKey(), names(node));
+  }
+
+  /** Issues a certificate with a node's names and a new key. */
+  Issued replace(X509Certificate node) throws GeneralSecurityException {
+    return issue(node.getSubjectX500Principal(), names(node));
+  }
+
+  private static byte[] names(X509Certificate node) throws CertificateException {
     byte[] names = node.getExtensionValue("2.5.29.17");
     if (names == null) {
       throw new CertificateException("the certificate has no alternative names");
     }
-    return signNode(node.getSubjectX500Principal(), node.getPublicKey(), names);
+    return names;
   }
 
   private String signNode(X500Principal subject, PublicKey key, byte[] wrappedNames)
@@ -207,6 +231,15 @@ final class CertificateAuthority {
     var generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
     return generator.generateKeyPair();
+  }
+
+  /** Encodes certificates in PEM format. */
+  static String pem(List<X509Certificate> certificates) throws CertificateException {
+    var text = new StringBuilder();
+    for (X509Certificate each : certificates) {
+      text.append(pem("CERTIFICATE", each.getEncoded()));
+    }
+    return text.toString();
   }
 
   private static String pem(String label, byte[] content) {

@@ -4,21 +4,27 @@ import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.SecretFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A directory that {@code cluster init} wrote, locked against other commands. Files are named by
@@ -133,34 +139,67 @@ final class ClusterDirectory implements AutoCloseable {
     return found.group(1);
   }
 
-  /** Reads a file that holds one certificate. */
-  X509Certificate certificate(String file) {
-    List<X509Certificate> all = CertificateExpiry.certificates(path(file));
-    if (all.size() > 1) {
-      throw new InvalidArgumentException(
-          path(file)
-              + " has several certificates, so 'cluster init' did not write it: use the tool that did");
+  /** Returns the text of every {@code ca.pem} after a change. Other CAs in a file stay. */
+  Map<String, String> trusting(Predicate<X509Certificate> removed, String added)
+      throws IOException, GeneralSecurityException {
+    var files = new HashMap<String, String>();
+    for (String folder : Stream.concat(folders().stream(), Stream.of("")).toList()) {
+      String file = folder.isEmpty() ? "ca.pem" : folder + "/ca.pem";
+      var kept = certificates(file).stream().filter(removed.negate()).toList();
+      files.put(file, CertificateAuthority.pem(kept) + added);
     }
-    return all.get(0);
+    return files;
   }
 
+  /** Returns the files with the logins for shells and for Spring Boot. */
+  List<String> loginFiles() throws IOException {
+    try (var all = Files.list(root)) {
+      return all.map(each -> String.valueOf(each.getFileName()))
+          .filter(name -> name.endsWith(".env") || name.endsWith(".properties"))
+          .toList();
+    }
+  }
+
+  List<X509Certificate> certificates(String file) {
+    return CertificateExpiry.certificates(path(file));
+  }
+
+  /** Returns the certificate in {@code ca.pem} that signed a node's. */
+  X509Certificate issuer(String file) {
+    X509Certificate node = certificates(file).get(0);
+    return certificates("ca.pem").stream()
+        .filter(each -> CertificateExpiry.signed(each, node))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new InvalidArgumentException(
+                    "cannot change %s, which ca.pem did not sign: add its CA's certificate to ca.pem, or renew it at that CA"
+                        .formatted(path(file))));
+  }
+
+  /** Returns the CA that signs now. */
   CertificateAuthority authority() throws IOException {
-    if (!has("ca.key")) {
-      throw new InvalidArgumentException(
-          path("ca.key") + " does not exist, and certificates are signed with it: put it back");
-    }
-    X509Certificate certificate = certificate("ca.pem");
-    try {
-      return CertificateAuthority.load(certificate, read("ca.key"), Instant.now());
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new InvalidArgumentException(
-          "cannot sign with %s and ca.pem (%s): put back the two files that 'cluster init' wrote"
-              .formatted(path("ca.key"), e.getMessage()),
-          e);
-    }
+    return authority("ca.key");
   }
 
-  /** Writes the files, each in one step. */
+  /** Returns the CA in {@code ca.pem} whose key is in a file. */
+  CertificateAuthority authority(String key) throws IOException {
+    var reasons = new LinkedHashSet<String>();
+    for (X509Certificate each : certificates("ca.pem")) {
+      try {
+        return CertificateAuthority.load(each, SecretFiles.ascii(path(key)), Instant.now());
+      } catch (NoSuchFileException e) {
+        reasons.add("the key does not exist");
+      } catch (GeneralSecurityException | IllegalArgumentException e) {
+        reasons.add(e.getMessage());
+      }
+    }
+    throw new InvalidArgumentException(
+        "cannot sign with %s and ca.pem (%s): put the files back, or create a new CA with 'holdfast cluster replace-ca'"
+            .formatted(path(key), String.join("; ", reasons)));
+  }
+
+  /** Writes the files, each in one step, and deletes those whose text is empty. */
   void write(Map<String, String> files, Report report) throws IOException {
     for (String users : usersFiles()) {
       if (files.containsKey(users)) {
@@ -216,8 +255,11 @@ final class ClusterDirectory implements AutoCloseable {
     // The nodes' files come first, so that no client has a password before its server does.
     for (boolean ofNodes : List.of(true, false)) {
       for (String file : files) {
-        if (file.contains("/") == ofNodes) {
-          PrivateFiles.replace(path(file), journal.getProperty(file));
+        String text = journal.getProperty(file);
+        if (text.isEmpty()) {
+          Files.deleteIfExists(path(file));
+        } else if (file.contains("/") == ofNodes) {
+          PrivateFiles.replace(path(file), text);
         }
       }
     }

@@ -110,15 +110,19 @@ abstract class DirectoryCommand implements Callable<Integer> {
   }
 
   private Report report(Change change) {
-    List<String> files = List.copyOf(new TreeSet<>(change.files().keySet()));
+    var files = new TreeSet<>(change.files().keySet());
+    files.removeIf(file -> "".equals(change.files().get(file)));
     var fields = new LinkedHashMap<String, Object>();
     fields.put("directory", directory.toString());
-    fields.put("files", files);
+    fields.put("files", List.copyOf(files));
     fields.put("next", change.next().stream().flatMap(step -> step.commands().stream()).toList());
     var text =
         new StringBuilder(
             "%s%nWrote %s in %s.%n"
-                .formatted(change.summary(), String.join(", ", files), directory));
+                .formatted(
+                    change.summary(),
+                    files.isEmpty() ? "nothing new" : String.join(", ", files),
+                    directory));
     for (int i = 0; i < change.next().size(); i++) {
       Step step = change.next().get(i);
       text.append("%n%d. %s%n".formatted(i + 1, step.text()));

@@ -9,6 +9,7 @@ import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -187,6 +188,37 @@ class CredentialRepairsTest {
         cluster.reload(node, "n1");
         assertEquals("locks", store.bucket("locks").status().config().name());
         assertThrows(UnauthorisedException.class, () -> cluster.connect(node, "orders", previous));
+      }
+    }
+  }
+
+  @Test
+  void shouldKeepALockWhileTheCaIsReplaced() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 2, Duration.ZERO);
+    String leaked = cluster.read("ca.pem");
+    try (var first = cluster.startMember("n1")) {
+      var second = cluster.startMember("n2");
+      try (var store = cluster.connect(first, "orders", cluster.password("orders"));
+          var locks = Locks.on(store, (LocksOptions options) -> options.leaseTtl(LONG))) {
+        Eventually.until(LONG, "a leader", () -> hasLeader(first));
+        var hold = locks.mutex("deploy").acquire(LONG);
+        for (String stage : List.of("trust", "sign", "drop")) {
+          cluster.run(0, "cluster replace-ca --dir DIR " + stage);
+          cluster.reload(first, "n1");
+          cluster.reload(second, "n2");
+          cluster.admin(0, second, "cluster status");
+        }
+        // The restart makes the first node use its reloaded files for new peer connections.
+        second.close();
+        second = cluster.startMember("n2");
+        locks.mutex("other").acquire(LONG).close();
+        assertEquals(hold.token(), locks.holder("deploy").orElseThrow().token());
+        assertTrue(hold.held());
+
+        cluster.write("ca.pem", leaked);
+        assertContains("TLS handshake failed", cluster.admin(3, first, "status"));
+      } finally {
+        second.close();
       }
     }
   }

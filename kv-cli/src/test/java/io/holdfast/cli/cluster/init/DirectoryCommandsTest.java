@@ -12,10 +12,12 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.raft.link.LinkTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +87,15 @@ class DirectoryCommandsTest {
     String printed = cluster.run(0, "cluster add-node --dir DIR localhost:5000");
 
     assertTrue(printed.contains("holdfast cluster add n4 localhost:7000"), printed);
-    assertTrue(changedSince(before).stream().allMatch(file -> file.startsWith("n4/")));
+    var logins = changedSince(before).stream().filter(file -> !file.startsWith("n4/")).toList();
+    assertEquals(
+        List.of(
+            "admin.env", "billing.env", "billing.properties", "orders.env", "orders.properties"),
+        logins);
+    for (String file : logins) {
+      assertEquals(
+          before.get(file).replace(":4224", ":4224,tls://localhost:5000"), cluster.read(file));
+    }
     assertEquals(cluster.read("n1/users.conf"), cluster.read("n4/users.conf"));
     cluster.run(0, "server --check -c DIR/n4/holdfast.conf");
   }
@@ -115,6 +125,10 @@ class DirectoryCommandsTest {
     2 | renew --dir DIR/n1 | set --dir to the directory
     2 | renew --dir DIR | which ca.pem did not sign
     2 | renew --dir DIR/../theirs | the key does not match
+    2 | replace-ca --dir DIR trust | which ca.pem did not sign
+    2 | replace-ca --dir DIR all | is not a stage
+    1 | replace-ca --dir DIR sign | run the stage 'trust'
+    1 | replace-ca --dir DIR drop | run the stage 'trust'
     1 | add-app --dir DIR orders | is already in
     1 | add-app --dir DIR instances | has the bucket 'settings-instances'
     1 | add-app --dir DIR taken | never replaced
@@ -187,6 +201,76 @@ class DirectoryCommandsTest {
             "server/holdfast-backup.password",
             "server/holdfast.conf"),
         changedSince(before));
+  }
+
+  @Test
+  void shouldKeepNeighbouringStagesOfACaReplacementCompatible() throws Exception {
+    // The CA is near its end, so that the first renewal also replaces its certificate.
+    var cluster = GeneratedCluster.write(directory, 2, Duration.ofDays(3000));
+    X509Certificate leaked = certificates("n1/node.pem").get(0);
+    String leakedKey = cluster.read("n1/node.key");
+    int nodes = 2;
+    for (String stage : List.of("trust", "sign", "drop")) {
+      List<X509Certificate> trustedBefore = certificates("ca.pem");
+      X509Certificate shownBefore = certificates("n1/node.pem").get(0);
+      String command = "cluster replace-ca --dir DIR " + stage;
+      String blocked = stage.equals("sign") ? "n2/.node.pem.draft/x" : "n2/.ca.pem.draft/x";
+      Path obstacle = Files.createDirectories(directory.resolve(blocked));
+      cluster.run(7, command);
+      Files.delete(obstacle);
+      cluster.run(0, command);
+
+      Map<String, String> done = contents();
+      cluster.run(stage.equals("drop") ? 1 : 0, command);
+      cluster.run(1, "cluster replace-ca --dir DIR " + (stage.equals("sign") ? "trust" : "drop"));
+      assertEquals(done, contents());
+
+      cluster.run(0, "cluster renew --dir DIR");
+      cluster.run(0, "cluster add-node --dir DIR localhost:" + (5000 + ++nodes));
+      for (int node = 1; node <= nodes; node++) {
+        cluster.run(0, "server --check -c DIR/n" + node + "/holdfast.conf");
+        assertEquals(cluster.read("ca.pem"), cluster.read("n" + node + "/ca.pem"));
+        assertTrue(trusts(trustedBefore, certificates("n" + node + "/node.pem").get(0)), stage);
+      }
+      assertTrue(trusts(certificates("ca.pem"), shownBefore), stage);
+    }
+
+    assertFalse(trusts(certificates("ca.pem"), leaked));
+    assertEquals(1, certificates("ca.pem").size());
+    assertFalse(contents().containsValue(leakedKey));
+    assertEquals(
+        List.of("ca.key", "ca.pem"),
+        contents().keySet().stream().filter(file -> file.startsWith("ca")).toList());
+  }
+
+  @Test
+  void shouldReplaceACaWhoseKeyIsLostAndKeepOtherTrustedCas() throws Exception {
+    var other = GeneratedCluster.write(directory.resolve("other"), 1, Duration.ZERO);
+    var cluster = new GeneratedCluster(directory.resolve("ours"), "127.0.0.1");
+    cluster.run(0, "cluster init --dir DIR --kubernetes shop");
+    cluster.write("server/ca.pem", other.read("ca.pem") + cluster.read("ca.pem"));
+    Files.delete(directory.resolve("ours/ca.key"));
+    assertTrue(cluster.run(2, "cluster renew --dir DIR").contains("replace-ca"));
+
+    for (String stage : List.of("trust", "sign", "drop")) {
+      cluster.run(0, "cluster replace-ca --dir DIR " + stage);
+    }
+
+    assertEquals(other.read("ca.pem") + cluster.read("ca.pem"), cluster.read("server/ca.pem"));
+    Path server = directory.resolve("ours/server");
+    LinkTls.check(
+        directory.resolve("ours/ca.pem"),
+        server.resolve("holdfast-2.pem"),
+        server.resolve("holdfast-2.key"),
+        "holdfast-2");
+  }
+
+  private List<X509Certificate> certificates(String file) {
+    return CertificateExpiry.certificates(directory.resolve(file));
+  }
+
+  private static boolean trusts(List<X509Certificate> authorities, X509Certificate node) {
+    return authorities.stream().anyMatch(each -> CertificateExpiry.signed(each, node));
   }
 
   private Map<String, String> contents() throws IOException {

@@ -1,9 +1,9 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.SecretFiles;
 import io.holdfast.net.access.NkeySeed;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -53,7 +53,7 @@ record UserKey(NkeySeed seed, String jwt) {
 
   private static String text(Path file) {
     try {
-      return Files.readString(file, StandardCharsets.US_ASCII);
+      return SecretFiles.ascii(file);
     } catch (IOException e) {
       throw new InvalidArgumentException(
           "file "

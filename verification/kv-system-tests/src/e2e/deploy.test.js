@@ -105,7 +105,7 @@ test('applies users and permissions in the console', async () => {
 });
 
 test('fires the alert for the killed node', async () => {
-  await series('count(ALERTS{alertname="HoldfastPeerDown", alertstate="firing"}) == 2');
+  await series('count(ALERTS{alertname="HoldfastErrors", kind="node-down", alertstate="firing"}) == 1');
 });
 
 test('readmits a pod that lost its volume after one heal', async () => {
@@ -117,7 +117,7 @@ test('readmits a pod that lost its volume after one heal', async () => {
   await probe(2, 'readinessProbe');
   await healthy();
   assert.equal(await as('admin', 'kv', 'get', TIMEOUT, '--url=tls://holdfast-2.holdfast-peers.test.svc:4222', 'settings', 'colour').exits(0), 'green\n');
-  await series('absent(ALERTS{alertname="HoldfastPeerDown"})');
+  await series('absent(ALERTS{kind="node-down"})');
 });
 
 test('backs up with the CronJob and restores as the manual says', async () => {

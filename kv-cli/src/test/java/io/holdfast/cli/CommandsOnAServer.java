@@ -27,13 +27,18 @@ public final class CommandsOnAServer implements AutoCloseable {
   private final PrintStream realErr = System.err;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private final HoldfastNode node = HoldfastNode.builder().memory().listen(0).start();
+  private final HoldfastNode node = HoldfastNode.builder().memory().listen(0).http(0).start();
 
   /** Those of {@code group}, such as {@code kv}. */
   public CommandsOnAServer(String group) {
     this.group = group;
     System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+  }
+
+  /** The server. */
+  public HoldfastNode node() {
+    return node;
   }
 
   /** The server's store. */

@@ -2,18 +2,20 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problem.Kind;
-import io.holdfast.console.internal.inspect.Problems;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.cluster.ClusterStatus;
-import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
-import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.store.LocalStore;
 import io.holdfast.locks.Leases;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.node.TroubledDisk;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,7 @@ class NodeRepairsTest {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private final List<HoldfastNode> started = new ArrayList<>();
   private String url = "";
+  private HoldfastNode observed;
 
   @TempDir Path directory;
 
@@ -61,10 +65,11 @@ class NodeRepairsTest {
   void shouldReportDownOrJoiningNodesUntilTheyStart() throws Exception {
     List<InetSocketAddress> addresses = OwnAddress.choose().free(3);
     var peers = Map.of("n1", addresses.get(0), "n2", addresses.get(1));
-    url = start(node("n1").cluster(peers).newCluster()).url().orElseThrow();
+    observe(node("n1").cluster(peers).newCluster());
     HoldfastNode second = start(node("n2").cluster(peers).newCluster());
     awaitNoProblem();
 
+    var healthy = new RepairCheck.HealthyClient(observed.store(), true);
     second.halt();
     for (Kind kind : List.of(Kind.NO_LEADER, Kind.NODE_DOWN)) {
       run(await(kind).command());
@@ -84,31 +89,108 @@ class NodeRepairsTest {
     start(node("n3").join(token));
     awaitNoProblem();
     assertEquals(0, run(check));
+    healthy.assertUnharmed("", Kind.NO_LEADER, Kind.NODE_DOWN, Kind.NODE_CHANGING);
+    healthy.close();
   }
 
-  /** These faults need a full or slow disk, so the status of the nodes is made up. */
   @Test
-  @Repairs({Kind.NODE_NOT_READY, Kind.NODE_LAGGING, Kind.NODE_SLOW_DISK})
-  void shouldSuggestACommandThatSucceedsForEachNodeProblem() throws Exception {
-    var problems = new Problems();
-    problems.checkNodes(
-        new ClusterStatus(
-            "c",
-            1,
-            1,
-            List.of(
-                new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 9_000, "", "", true, true),
-                new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, true, 9_000, "", "", false),
-                new NodeStatus("n3", 3, 0, "a:3", Role.FOLLOWER, true, 1, "", "", true))));
-    problems.addRefusal("standalone", "the disk is full");
-    var peers = Map.of("n1", OwnAddress.choose().free(1).get(0));
-    url = start(node("n1").cluster(peers).newCluster()).url().orElseThrow();
-    awaitNoProblem();
-
-    assertEquals(4, problems.list().size());
-    for (Problem problem : problems.list()) {
-      assertEquals(0, run(problem.command()), problem.command());
+  @Repairs(Kind.NODE_SLOW_DISK)
+  void shouldReportTheSlowDiskOfAStandaloneServer() throws Exception {
+    var disk = new TroubledDisk();
+    observe(disk.under(HoldfastNode.builder().data(directory).listen(0)));
+    try (var healthy = new RepairCheck.HealthyClient(observed.store(), true)) {
+      var bucket = observed.store().createBucket(BucketConfig.of("load"));
+      disk.delaySyncs(700);
+      bucket.put("a", "1");
+      bucket.put("a", "2");
+      String check = await(Kind.NODE_SLOW_DISK).command();
+      disk.delaySyncs(0);
+      bucket.put("a", "3");
+      bucket.put("a", "4");
+      assertEquals(0, run(check));
+      healthy.assertUnharmed("", Kind.NODE_SLOW_DISK);
     }
+  }
+
+  @Test
+  @Tag("extended")
+  @Repairs(Kind.NODE_NOT_READY)
+  void shouldReportTheFullDiskOfAStandaloneServer() throws Exception {
+    var disk = new TroubledDisk();
+    observe(disk.under(HoldfastNode.builder().data(directory).listen(0)));
+    try (var healthy = new RepairCheck.HealthyClient(observed.store(), true)) {
+      var bucket = observed.store().createBucket(BucketConfig.of("load"));
+      disk.full(true);
+      assertThrows(
+          HoldfastException.class,
+          () -> {
+            for (int i = 0; i < 1_000; i++) {
+              bucket.put("a", "x".repeat(500_000));
+            }
+          });
+      String check = await(Kind.NODE_NOT_READY).command();
+      disk.full(false);
+      awaitNoProblem();
+      assertEquals(0, run(check));
+      healthy.assertUnharmed("", Kind.NODE_NOT_READY);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Repairs(Kind.NODE_LAGGING)
+  void shouldReportAFollowerThatStopsApplying() throws Exception {
+    List<InetSocketAddress> addresses = OwnAddress.choose().free(2);
+    var peers = Map.of("n1", addresses.get(0), "n2", addresses.get(1));
+    observe(node("n1").cluster(peers).newCluster());
+    HoldfastNode second = start(node("n2").cluster(peers).newCluster());
+    awaitNoProblem();
+    var cluster = observed.cluster().orElseThrow();
+    if (!Waiting.on(cluster.status()).leader().orElseThrow().name().equals("n1")) {
+      Waiting.on(cluster.transfer("n1"));
+    }
+    var resume = new CompletableFuture<Void>();
+    try (var healthy = new RepairCheck.HealthyClient(observed.store(), true)) {
+      var bucket = observed.store().createBucket(BucketConfig.of("load"));
+      second.store().bucket("load").get("a");
+      // A cursor's callback runs on the thread that applies the log.
+      try (var cursor =
+          ((LocalStore) second.store())
+              .view()
+              .bucket("load")
+              .open(WatchOptions.all(), resume::join)) {
+        cursor.read(1, Long.MAX_VALUE);
+        for (int i = 0; i < 5_100; i++) {
+          bucket.put("a", "x");
+        }
+        assertEquals(0, run(await(Kind.NODE_LAGGING).command()));
+      } finally {
+        resume.complete(null);
+      }
+      awaitNoProblem();
+      healthy.assertUnharmed("", Kind.NODE_LAGGING);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Repairs(Kind.MIXED_RELEASES)
+  @SuppressWarnings("try") // The older node only has to run.
+  void shouldReportMixedReleasesUntilTheLastNodeIsUpgraded() throws Exception {
+    List<InetSocketAddress> addresses = OwnAddress.choose().free(2);
+    var peers = Map.of("n1", addresses.get(0), "n2", addresses.get(1));
+    observe(node("n1").cluster(peers).newCluster());
+    try (var older = new OtherRelease().start(directory.resolve("n2"), peers)) {
+      String check = await(Kind.MIXED_RELEASES).command();
+      Eventually.until(LONG, "a leader", () -> run("holdfast status") == 1);
+      try (var healthy = new RepairCheck.HealthyClient(observed.store(), true)) {
+        assertEquals(0, run(check));
+        assertTrue(output.toString(UTF_8).contains(OtherRelease.VERSION), output::toString);
+        healthy.assertUnharmed("", Kind.MIXED_RELEASES);
+      }
+    }
+    start(node("n2").cluster(peers));
+    awaitNoProblem();
   }
 
   @Test
@@ -124,17 +206,19 @@ class NodeRepairsTest {
     assertEquals(0, Holdfast.run("restore", backup.toString(), "--data=" + data, "--yes"));
     assertTrue(
         output.toString(UTF_8).contains("'leases' accepts owned keys 1d after"), output::toString);
-    HoldfastNode delayed = start(HoldfastNode.builder().data(data).listen(0));
-    url = delayed.url().orElseThrow();
+    observe(HoldfastNode.builder().data(data).listen(0));
 
     Listed problem = await(Kind.LOCK_DELAY);
     assertEquals("leases", problem.bucket());
-    delayed.close();
+    observed.close();
     assertEquals(0, Holdfast.run("recover", "--data=" + data, "--lock-delay=0s", "--yes"));
     HoldfastNode recovered = start(HoldfastNode.builder().data(data).listen(0));
     url = recovered.url().orElseThrow();
 
-    assertEquals(0, run(problem.command()));
+    try (var healthy = new RepairCheck.HealthyClient(recovered.store(), true)) {
+      assertEquals(0, run(problem.command()));
+      healthy.assertUnharmed("", Kind.LOCK_DELAY);
+    }
     try (var leases = Leases.on(recovered.store())) {
       assertTrue(leases.grant(LONG).put("uploads.7", Bytes.EMPTY) > 0);
     }
@@ -150,6 +234,12 @@ class NodeRepairsTest {
     HoldfastNode node = builder.start();
     started.add(node);
     return node;
+  }
+
+  /** Starts the node that the commands and the scrapes go to. */
+  private void observe(HoldfastNode.Builder builder) {
+    observed = start(builder.http(0));
+    url = observed.url().orElseThrow();
   }
 
   private void awaitNoProblem() throws Exception {
@@ -175,6 +265,7 @@ class NodeRepairsTest {
           }
           return found.containsKey(kind.id());
         });
+    RepairCheck.inGauge(observed, kind);
     return found.get(kind.id());
   }
 

@@ -10,6 +10,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
+import io.holdfast.config.Fleet;
 import io.holdfast.config.Rollout;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problem.Kind;
@@ -40,6 +41,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plants problems, and repairs each with the command that {@code status} gives for it. */
 @Timeout(60)
@@ -93,13 +96,14 @@ class StatusCommandTest {
   @Repairs({Kind.LOCK_LONG_HOLD, Kind.LOCK_LONG_WAIT})
   void shouldReportLongHoldsAndWaits() throws Exception {
     try (var locks = Locks.on(status.store())) {
-      locks.semaphore("exports", 1).acquire(LONG);
+      var hold = locks.semaphore("exports", 1).acquire(LONG);
       await();
-      repair(await(List.of("--lock-threshold=1ms"), "lock-long-hold"));
-      await(List.of("--lock-threshold=0s"));
-      locks.semaphore("exports", 1).acquire(LONG);
+      inspect(await(List.of("--lock-threshold=1ms"), "lock-long-hold"), "exports");
+
       var waiter = locks.semaphore("exports", 1).acquireAsync(LONG);
-      repair(await(List.of("--lock-threshold=1ms"), "lock-long-wait"));
+      inspect(await(List.of("--lock-threshold=1ms"), "lock-long-wait"), "exports");
+      assertTrue(hold.held());
+      assertEquals(0, Holdfast.run("lock", "evict", "exports", "--url", status.url()));
       assertTrue(waiter.get().held());
     }
   }
@@ -159,7 +163,10 @@ class StatusCommandTest {
       var failing = await("job-failing");
       assertEquals(-1, failing.toString().indexOf("hunter2"), failing.toString());
       broken.set(false);
-      repair(failing);
+      inspect(failing, "cannot reach");
+      assertEquals(1, jobs.status("report").runs().size());
+      jobs.trigger("report");
+      await();
     }
     inspect(await("job-no-process"), "no process is running this job");
     await("job-no-process");
@@ -184,7 +191,9 @@ class StatusCommandTest {
       }
       try (var restarted = Jobs.on(status.store())) {
         restarted.start(Job.every("export", Duration.ofDays(300), run -> {}));
-        repair(await("job-missed"));
+        inspect(await("job-missed"), "was interrupted");
+        restarted.trigger("export");
+        await();
       }
     } finally {
       hang.complete(null);
@@ -217,7 +226,12 @@ class StatusCommandTest {
 
       Problem overdue = problemsInTwoDays().get(0);
       assertEquals(Kind.JOB_OVERDUE, overdue.kind());
-      inspect(List.of(Map.of("command", overdue.command())), "retired: not paused");
+      RepairCheck.inGauge(status.node(), Kind.JOB_OVERDUE, Duration.ofDays(2));
+      inspect(
+          List.of(
+              Map.of(
+                  "kind", "job-overdue", "remedy", overdue.remedy(), "command", overdue.command())),
+          "retired: not paused");
       assertEquals(1, problemsInTwoDays().size());
       jobs.pause("retired");
       assertEquals(List.of(), problemsInTwoDays());
@@ -312,6 +326,72 @@ class StatusCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotChangeAValueThatAnotherInstanceUses(boolean acceptedAnEarlierValue)
+      throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("timeout", acceptedAnEarlierValue ? "5" : "30s");
+    try (var healthy = ConfigView.on(status.store(), "app", options -> options.instance("web-1"));
+        var faulty = ConfigView.on(status.store(), "app", options -> options.instance("canary"))) {
+      var timeout = healthy.value("timeout", "default");
+      faulty.value("timeout", 1);
+      faulty.ready(LONG);
+      if (acceptedAnEarlierValue) {
+        bucket.put("timeout", "30s");
+      }
+      Eventually.until(
+          LONG, "both reports", () -> Fleet.of(status.store(), "app").instances().size() == 2);
+      var problems = await("setting-rejected");
+      assertTrue(problems.toString().contains("1 of 2 instances (canary)"), problems::toString);
+      inspect(problems, "rejects revision");
+      assertEquals("30s", timeout.get());
+    }
+  }
+
+  @Test
+  void shouldNotRollBackKeysBelowARejectedKey() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("timeout", "5");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("timeout", 1);
+      view.ready(LONG);
+      bucket.put("timeout", "five");
+      bucket.put("timeout.read", "2s");
+      repair(await("setting-rejected"));
+    }
+  }
+
+  @Test
+  @Repairs(Kind.ROLLOUT_HIDES_CHANGE)
+  void shouldNeitherHideNorUndoANewerChangeSilently() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    String url = " --url=" + status.url();
+    bucket.put("timeout", "10s");
+    CommandOutput.of(0, "config stage app timeout=3s --label=ring=canary" + url);
+    assertFalse(CommandOutput.of(0, "config set app other=1" + url).contains("warning"));
+    await();
+    for (String command :
+        List.of(
+            "set app timeout=10s",
+            "rollback app 1",
+            "set app timeout=60s",
+            "stage app --percent=50")) {
+      String printed = CommandOutput.of(0, "config " + command + url);
+      assertTrue(printed.contains("hides the stored value of timeout"), command + ": " + printed);
+    }
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.ready(LONG);
+      inspect(await("rollout-hides-change"), "staged at revision 2");
+    }
+    assertTrue(
+        CommandOutput.of(1, "config promote app" + url)
+            .contains("would undo a newer change of timeout"));
+    assertEquals("60s", bucket.get("timeout").orElseThrow().value().utf8());
+    assertTrue(CommandOutput.of(0, "config promote app --force" + url).contains("60s -> 3s"));
+    await();
+  }
+
   /** The settings of a mail server. */
   public record Mail(String host, int port) {}
 
@@ -353,21 +433,19 @@ class StatusCommandTest {
   }
 
   @Test
-  void shouldSuggestRevertingToTheDefaultWhenASettingsFirstValueIsRejected() throws Exception {
+  void shouldNotDeleteASettingWhoseFirstValueIsRejected() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("parallel", 1);
       view.ready(LONG);
       bucket.put("parallel", "ten");
 
-      repair(await("setting-rejected"));
-
-      assertTrue(bucket.get("parallel").isEmpty());
+      inspect(await("setting-rejected"), "rejects revision 1");
     }
   }
 
   @Test
-  void shouldSuggestSettingANewValueIfTheHistoryHasNoValidValue() throws Exception {
+  void shouldShowTheRejectionsIfTheHistoryHasNoValidValue() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(2).build());
     bucket.put("mail.host", "smtp");
     bucket.put("mail.port", "25");
@@ -377,25 +455,19 @@ class StatusCommandTest {
       bucket.put("mail.port", "many");
       bucket.put("mail.port", "more");
 
-      var problems = await("setting-rejected");
-
-      assertEquals("holdfast config set app mail.port=VALUE", problems.get(0).get("command"));
-      repair(problems);
+      inspect(await("setting-rejected"), "rejects revision");
     }
   }
 
   @Test
-  void shouldSuggestSettingANewValueIfTheInstanceNeverSawAValidValue() throws Exception {
+  void shouldShowTheRejectionsIfTheInstanceNeverSawAValidValue() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     bucket.put("port", "25");
     bucket.put("port", "many");
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
 
-      var problems = await("setting-rejected");
-
-      assertEquals("holdfast config set app port=VALUE", problems.get(0).get("command"));
-      repair(problems);
+      inspect(await("setting-rejected"), "rejects revision");
     }
   }
 
@@ -406,8 +478,7 @@ class StatusCommandTest {
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
       bucket.put("port", "many");
-      assertEquals(
-          "holdfast config set app port=VALUE", await("setting-rejected").get(0).get("command"));
+      assertEquals("holdfast config status app", await("setting-rejected").get(0).get("command"));
     }
   }
 
@@ -450,6 +521,13 @@ class StatusCommandTest {
                     .map(each -> each.get("kind"))
                     .toList()
                     .equals(List.of(kinds)));
+    for (String kind : kinds) {
+      if (kind.startsWith("lock-long")) {
+        RepairCheck.inGauge(status.node(), RepairCheck.kind(kind), Duration.ofHours(1));
+      } else {
+        RepairCheck.inGauge(status.node(), RepairCheck.kind(kind));
+      }
+    }
     return problems();
   }
 
@@ -464,18 +542,22 @@ class StatusCommandTest {
   }
 
   /** Runs a command that only shows more. */
-  private void inspect(List<Map<?, ?>> problems, String expected) {
+  private void inspect(List<Map<?, ?>> problems, String expected) throws Exception {
     int before = status.printed().length();
     runCommand(problems);
     assertTrue(status.printed().substring(before).contains(expected), status.printed());
   }
 
-  private void runCommand(List<Map<?, ?>> problems) {
+  private void runCommand(List<Map<?, ?>> problems) throws Exception {
     String command = String.valueOf(problems.get(0).get("command"));
-    var words =
-        new ArrayList<>(List.of(command.replace("'", "").replace("=VALUE", "=7").split(" ", -1)));
+    var words = new ArrayList<>(List.of(command.replace("'", "").split(" ", -1)));
     words.add(Math.min(3, words.size()), "--url=" + status.url());
     words.remove("holdfast");
-    assertEquals(0, Holdfast.run(words.toArray(String[]::new)), command + ": " + status.errors());
+    Kind kind = RepairCheck.kind(problems.get(0).get("kind"));
+    boolean hasRoom = kind != Kind.STORE_FULL && kind != Kind.STORE_NEARLY_FULL;
+    try (var healthy = new RepairCheck.HealthyClient(status.store(), hasRoom)) {
+      assertEquals(0, Holdfast.run(words.toArray(String[]::new)), command + ": " + status.errors());
+      healthy.assertUnharmed(String.valueOf(problems.get(0).get("remedy")), kind);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
@@ -174,7 +175,8 @@ public final class Rollout {
 
   /**
    * Applies the staged change to all instances in one transaction. The result fails with {@link
-   * NotFoundException} if the change was withdrawn.
+   * NotFoundException} if the change was withdrawn, and with {@link InvalidConfigException} if it
+   * would undo a change that was written after it was staged.
    *
    * @return a stage with the last revision of the transaction
    */
@@ -183,8 +185,8 @@ public final class Rollout {
   }
 
   /**
-   * Promotes the staged change unless an instance rejects it. In that case the result fails with an
-   * {@link InvalidConfigException} that names the instances.
+   * Does the same as {@link #promoteAsync()}, unless an instance rejects the change. In that case
+   * the result fails with an {@link InvalidConfigException} that names the instances.
    *
    * @param fleet the instance reports to check
    * @return a stage with the last revision of the transaction
@@ -208,7 +210,41 @@ public final class Rollout {
         });
   }
 
+  /**
+   * Promotes the staged change even if that undoes newer changes. The result fails with {@link
+   * NotFoundException} if the change was withdrawn.
+   *
+   * @return a stage with the last revision of the transaction
+   */
+  public CompletionStage<Long> forcePromoteAsync() {
+    return change((entry, staged) -> commit(entry, staged, List.of()));
+  }
+
+  /**
+   * Promotes the staged change even if that undoes newer changes; see {@link #forcePromoteAsync}.
+   *
+   * @return the last revision of the transaction
+   * @throws InterruptedException if interrupted while waiting
+   */
+  public long forcePromote() throws InterruptedException {
+    return Waiting.on(forcePromoteAsync());
+  }
+
   private CompletionStage<Long> promote(Entry entry, StagedChange staged) {
+    return StagedKeys.read(bucket, staged)
+        .thenCompose(
+            keys -> {
+              if (staged.withdrawn().isEmpty() && !keys.changed().isEmpty()) {
+                throw new InvalidConfigException(
+                    "promoting the staged change of bucket '%s' would undo a newer change of %s: drop it, or force the promotion"
+                        .formatted(bucket.name(), String.join(", ", keys.changed())));
+              }
+              return commit(entry, staged, keys.unchanged());
+            });
+  }
+
+  private CompletionStage<Long> commit(
+      Entry entry, StagedChange staged, List<Condition> unchanged) {
     if (!staged.withdrawn().isEmpty()) {
       throw new NotFoundException(
           "the staged change of bucket '"
@@ -220,6 +256,7 @@ public final class Rollout {
     var all =
         Transaction.when(new Condition.KeyAt(StagedChanges.KEY, entry.revision()))
             .then(Operation.Delete.of(StagedChanges.KEY));
+    unchanged.forEach(all::and);
     staged
         .values()
         .forEach(
@@ -235,6 +272,12 @@ public final class Rollout {
     if (result instanceof Committed done) {
       return done.firstRevision() + done.revisions() - 1;
     }
+    if (result instanceof Refused refused && refused.conditionIndex() > 0) {
+      throw new InvalidConfigException(
+          "a staged key of bucket '"
+              + bucket.name()
+              + "' was written during the promotion: check it, and try again");
+    }
     long actual = result instanceof Refused refused ? refused.actualRevision() : 0;
     throw new WrongRevisionException(bucket.name(), StagedChanges.KEY, expected.revision(), actual);
   }
@@ -244,6 +287,7 @@ public final class Rollout {
    *
    * @return the last revision of the transaction
    * @throws NotFoundException if no change is staged or it was withdrawn
+   * @throws InvalidConfigException if it would undo a newer change
    * @throws InterruptedException if interrupted while waiting
    */
   public long promote() throws InterruptedException {
@@ -255,7 +299,7 @@ public final class Rollout {
    *
    * @param fleet the instance reports to check
    * @return the last revision of the transaction
-   * @throws InvalidConfigException if an instance rejects the change
+   * @throws InvalidConfigException if an instance rejects the change, or it would undo a newer one
    * @throws InterruptedException if interrupted while waiting
    */
   public long promote(Fleet fleet) throws InterruptedException {

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A change that some instances see first. */
 class RolloutTest {
@@ -44,6 +46,44 @@ class RolloutTest {
     long revision = world.get(rollout.stageAsync(edit, audience));
     world.settle();
     return revision;
+  }
+
+  /** Each step is a later write of a staged key; {@code -} deletes it. */
+  @ParameterizedTest
+  @CsvSource({
+    "a, 3, true",
+    "a, -, true",
+    "a, 3 1, true",
+    "a, 3 2, false",
+    "b, 3, true",
+    "b, -, false",
+    "new, 3, true",
+    "new, 3 -, true",
+    "other, 3, false"
+  })
+  void shouldUndoANewerChangeOnlyWhenForced(String key, String steps, boolean refused) {
+    world.putAll("a", "1", "b", "1");
+    stage(writer.edit().put("a", 2).delete("b").put("new", 2), zone("eu"));
+    for (String step : steps.split(" ", -1)) {
+      world.get(
+          (step.equals("-") ? writer.edit().delete(key) : writer.edit().put(key, step))
+              .commitAsync());
+    }
+    world.get(rollout.updateAudienceAsync(zone("us")));
+    String before = text(world.get(writer.snapshotAsync()));
+
+    Throwable failure =
+        world.get(
+            rollout
+                .promoteAsync()
+                .handle((done, error) -> error == null ? new Error("promoted") : error.getCause()));
+
+    assertEquals(refused, failure instanceof InvalidConfigException, failure::toString);
+    if (refused) {
+      assertEquals(before, text(world.get(writer.snapshotAsync())));
+      world.get(rollout.forcePromoteAsync());
+    }
+    assertTrue(text(world.get(writer.snapshotAsync())).startsWith("a=2 new=2"));
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.ScrubOptions;
 import io.holdfast.raft.cluster.PeerAddress;
+import io.holdfast.raft.storage.Disk;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -219,6 +220,7 @@ public final class HoldfastNode implements AutoCloseable {
     private @Nullable HttpSettings http;
     private @Nullable MeterRegistry meters;
     private ScrubOptions scrub = ScrubOptions.DEFAULT;
+    private Disk disk = Disk.real();
     private DiskLimits diskLimits = DiskLimits.DEFAULT;
     private @Nullable QuotaSetting quota;
     private @Nullable String name;
@@ -414,6 +416,12 @@ public final class HoldfastNode implements AutoCloseable {
       return this;
     }
 
+    /** Replaces the file system, so that tests can fill it or slow it down. */
+    Builder disk(Disk other) {
+      disk = other;
+      return this;
+    }
+
     /**
      * Limits the size of the in-memory state. Writes that would exceed it are rejected. The quota
      * persists until changed, and applies to the whole cluster. The default is a quarter of the
@@ -596,6 +604,7 @@ public final class HoldfastNode implements AutoCloseable {
               exposeMetrics,
               meters,
               scrub,
+              disk,
               diskLimits,
               ClusterSetting.of(name, nodes, begins, joinToken, peerTls, electionTimeout),
               advertise,

@@ -1,6 +1,7 @@
 package io.holdfast.node;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
@@ -36,6 +37,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -180,6 +183,7 @@ final class NodeAssembly {
         DurableStoreOptions.at(directory)
             .scheduler(scheduler)
             .scrub(settings.scrub())
+            .disk(settings.disk())
             .diskLimits(settings.diskLimits())
             .listener(storage)
             .batches(batchLimits())
@@ -217,7 +221,8 @@ final class NodeAssembly {
       @Nullable MeterRegistry registry) {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
-    services.add(new ClusterService(node.cluster().orElse(null), reports::collect));
+    services.add(
+        new ClusterService(node.cluster().orElse(null), reports::collect, () -> health(node)));
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
@@ -296,9 +301,24 @@ final class NodeAssembly {
         settings.name(),
         node.store(),
         node.cluster(),
+        () -> health(node),
         reports::collect,
         registry,
         new HttpAccess(settings.access(), exposure));
+  }
+
+  /** Describes a standalone server as a cluster of one, so that the same checks apply. */
+  private CompletionStage<ClusterStatus> health(DurableNode node) {
+    if (node.cluster().isPresent()) {
+      return node.cluster().get().status();
+    }
+    StorageView disk = storage.view();
+    boolean ready = node.store().writeRefusal().isEmpty() && (disk == null || !disk.isFull());
+    boolean slow = disk != null && disk.isSlow();
+    var self =
+        new ClusterStatus.NodeStatus(
+            settings.name(), 1, 0, "", ClusterStatus.Role.LEADER, true, 0, "", "", ready, slow);
+    return CompletableFuture.completedStage(new ClusterStatus("", 0, 0, List.of(self)));
   }
 
   private static void closeAfter(RuntimeException failure, AutoCloseable part) {

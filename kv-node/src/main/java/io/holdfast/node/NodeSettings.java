@@ -8,6 +8,7 @@ import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.raft.DiskLimits;
 import io.holdfast.raft.ScrubOptions;
 import io.holdfast.raft.StorageView;
+import io.holdfast.raft.storage.Disk;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,7 @@ record NodeSettings(
     boolean exposeMetrics,
     @Nullable MeterRegistry meters,
     ScrubOptions scrub,
+    Disk disk,
     DiskLimits diskLimits,
     @Nullable ClusterSetting cluster,
     @Nullable String advertise,

@@ -145,7 +145,7 @@ final class ReplicatedLog implements CommandLog {
             this::learn,
             this::learnVoters,
             rounds::leaderChanged);
-    this.view = new StorageView(context.storage(), writes);
+    this.view = new StorageView(context.storage(), writes, context.syncs());
     this.maintenance =
         new MaintenanceTasks(
             context,

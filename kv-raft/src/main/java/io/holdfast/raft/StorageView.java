@@ -1,7 +1,9 @@
 package io.holdfast.raft;
 
 import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.cluster.DiskSpeed;
 import io.holdfast.raft.internal.disk.NodeStorage;
+import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.write.WritePath;
 import java.io.IOException;
@@ -23,9 +25,11 @@ public final class StorageView {
 
   private final NodeStorage storage;
   private final WritePath writes;
+  private final SyncMonitor syncs;
   private volatile Sample sample;
 
-  StorageView(NodeStorage storage, WritePath writes) {
+  StorageView(NodeStorage storage, WritePath writes, SyncMonitor syncs) {
+    this.syncs = syncs;
     this.storage = storage;
     this.writes = writes;
     this.sample = measure();
@@ -96,6 +100,11 @@ public final class StorageView {
   /** Returns whether writes that need space are being rejected. Reads are unaffected. */
   public boolean isFull() {
     return !storage.log().hasRoomAhead();
+  }
+
+  /** Returns whether the disk is slow, by the rule that a cluster's status uses. */
+  public boolean isSlow() {
+    return syncs.speed() == DiskSpeed.SLOW;
   }
 
   /** Returns the number of log segment files. */

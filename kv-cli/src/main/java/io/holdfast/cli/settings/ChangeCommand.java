@@ -49,6 +49,11 @@ abstract class ChangeCommand extends BucketCommand {
     return edit;
   }
 
+  /** Returns whether the arguments write or delete {@code key}. */
+  final boolean changes(String key) {
+    return unset.contains(key) || written.stream().anyMatch(each -> key(each).equals(key));
+  }
+
   private static String key(String assignment) {
     return assignment.substring(0, assignment.indexOf('='));
   }

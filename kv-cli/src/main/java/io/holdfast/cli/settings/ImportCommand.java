@@ -108,6 +108,8 @@ final class ImportCommand extends BucketCommand {
     if (!change.isEmpty()) {
       checkLimits(bucket, edit, change);
     }
+    StagedWarning.beforeWrite(
+        err(), bucket, key -> settings.containsKey(key) || (replace && key.startsWith(prefix())));
     long revision =
         dryRun || change.isEmpty() ? now.revision() : edit.onlyAt(now.revision()).commit();
     note("${...} is stored as written and not resolved", value -> value.contains("${"));

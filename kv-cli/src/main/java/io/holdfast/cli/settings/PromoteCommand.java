@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Apply the staged change to all instances in one transaction.",
-      "Fails if an instance rejects one of the staged values."
+      "Fails if an instance rejects a staged value, or a staged key has a newer change."
     })
 final class PromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -31,7 +31,9 @@ final class PromoteCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucket;
 
-  @Option(names = "--force", description = "Promote even if instances reject the change.")
+  @Option(
+      names = "--force",
+      description = "Promote even if instances reject the change, or it undoes a newer one.")
   private boolean force;
 
   @Option(names = "--json", description = "Print one JSON object per line.")
@@ -47,7 +49,7 @@ final class PromoteCommand implements Callable<Integer> {
     var rollout = Rollout.on(settings);
     var staged = rollout.staged();
     var now = ConfigWriter.on(settings).snapshot();
-    long revision = force ? rollout.promote() : rollout.promote(Fleet.of(store, bucket));
+    long revision = force ? rollout.forcePromote() : rollout.promote(Fleet.of(store, bucket));
     ConfigDiff change = staged.orElseThrow().changes(now);
     difference.print(spec.commandLine().getOut(), json, change, revision);
     return ExitCode.DONE;

@@ -48,6 +48,7 @@ final class RollBackCommand extends BucketCommand {
     var writer = ConfigWriter.on(bucket);
     var now = writer.snapshot();
     var change = ConfigDiff.between(now, writer.at(revision)).only(KeyFilter.of(filters));
+    StagedWarning.beforeWrite(err(), bucket, KeyFilter.of(filters)::matches);
     long done = dryRun ? now.revision() : writer.rollBack(revision, filters.toArray(String[]::new));
     difference.print(out(), json(), change, done);
     return ExitCode.DONE;

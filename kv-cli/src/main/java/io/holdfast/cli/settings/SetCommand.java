@@ -29,6 +29,7 @@ final class SetCommand extends ChangeCommand {
   protected int with(Bucket bucket) throws Exception {
     ConfigEdit edit = edit(bucket);
     ConfigDiff change = edit.preview();
+    StagedWarning.beforeWrite(err(), bucket, this::changes);
     long revision = change.isEmpty() ? change.to() : edit.commit();
     difference.print(out(), json(), change, revision);
     return ExitCode.DONE;

@@ -69,6 +69,7 @@ final class StageCommand extends ChangeCommand {
     if (isEmpty()) {
       Audience before = rollout.staged().map(StagedChange::audience).orElse(EVERYONE);
       StagedChange shown = rollout.updateAudience(audience(before));
+      StagedWarning.ofNewerChanges(err(), bucket, shown);
       print(shown.changes(ConfigWriter.on(bucket).snapshot()), shown.revision(), shown.audience());
     } else {
       ConfigEdit edit = edit(bucket);

@@ -56,6 +56,9 @@ final class StatusCommand implements Callable<Integer> {
       print(fleet, staged, out);
     }
     out.flush();
+    if (staged.isPresent()) {
+      StagedWarning.ofNewerChanges(spec.commandLine().getErr(), store.bucket(bucket), staged.get());
+    }
     return ExitCode.DONE;
   }
 

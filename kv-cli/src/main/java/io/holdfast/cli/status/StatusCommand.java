@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "List the problems of nodes, locks, elections, jobs and settings.",
+      "List the problems of nodes, locks, elections, partitions, jobs and settings.",
       "Exits with 0 if there is none, 1 if there is one, and 3 without a server or a leader."
     })
 public final class StatusCommand implements Callable<Integer> {
@@ -78,7 +78,7 @@ public final class StatusCommand implements Callable<Integer> {
         var cluster = client.cluster(scheduler)) {
       boolean mayMonitor = checkNodes(cluster, problems);
       checkCredentials(cluster, problems);
-      available = problems.list().stream().noneMatch(each -> each.kind() == Problem.Kind.NO_LEADER);
+      available = problems.count(Problem.Kind.NO_LEADER) == 0;
       if (!available) {
         problems.skip("quota and buckets: there is no leader");
       } else {
@@ -107,9 +107,9 @@ public final class StatusCommand implements Callable<Integer> {
   private static boolean checkNodes(RemoteCluster cluster, Problems problems)
       throws InterruptedException {
     try {
-      problems.checkNodes(Waiting.on(cluster.status()));
+      problems.checkNodes(Waiting.on(cluster.health()));
       return true;
-    } catch (NotFoundException standalone) {
+    } catch (NotFoundException olderStandalone) {
       return true;
     } catch (UnauthorisedException denied) {
       problems.skip("nodes: they need 'monitor: true'");

@@ -8,19 +8,17 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.node.internal.HttpExtension;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** The members, quota and traffic. Needs no leader, so it also works during an outage. */
 record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
   CompletionStage<Bytes> render(Query query) {
     query.requireMonitoring();
     var problems = new ProblemsView(node);
-    var status = problems.status();
-    return status.thenCombine(
-        problems.ofCluster(status), (nodes, found) -> json(nodes.orElse(null), found));
+    var status = node.health().get();
+    return status.thenCombine(problems.ofCluster(status), (nodes, found) -> json(nodes, found));
   }
 
-  private Bytes json(@Nullable ClusterStatus status, Problems problems) {
+  private Bytes json(ClusterStatus status, Problems problems) {
     StateUsage usage = node.store().view().usage();
     return JsonBody.of(
         body -> {
@@ -38,7 +36,7 @@ record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
                       .number("readMicros", sample.readMicros())
                       .number("writes", sample.writes())
                       .number("writeMicros", sample.writeMicros()));
-          if (status != null) {
+          if (node.cluster().isPresent()) {
             long leaderApplied = status.leader().map(ClusterStatus.NodeStatus::applied).orElse(0L);
             body.number("term", status.term())
                 .objects(

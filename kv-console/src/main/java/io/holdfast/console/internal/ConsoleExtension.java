@@ -1,6 +1,7 @@
 package io.holdfast.console.internal;
 
 import com.alipay.sofa.jraft.Node;
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
@@ -14,6 +15,7 @@ import io.holdfast.net.http.Page;
 import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.node.internal.HttpExtension;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,10 +66,20 @@ public final class ConsoleExtension implements HttpExtension {
           DaemonThreads.named("holdfast-console"));
 
   private final List<Runnable> onClose = new ArrayList<>();
+  private final InstantSource clock;
+
+  public ConsoleExtension() {
+    this(InstantSource.system());
+  }
+
+  /** Creates a console that judges the age of holds and ticks by {@code clock}. */
+  public ConsoleExtension(InstantSource clock) {
+    this.clock = clock;
+  }
 
   /** Renders stored data on the worker thread. */
-  private interface View {
-    Bytes render(Query query) throws InterruptedException;
+  private interface View<T> {
+    T render(Query query) throws InterruptedException;
   }
 
   @Override
@@ -76,13 +88,21 @@ public final class ConsoleExtension implements HttpExtension {
     onClose.add(traffic::close);
     onClose.add(new LockGauges(node.store().view(), node.meters())::close);
 
+    onClose.add(
+        new ProblemGauges(
+                () -> problems(node, Query.ofEverything(node.store())),
+                System::nanoTime,
+                node.meters())
+            ::close);
     var pages = new HashMap<String, Page>();
     pages.put("/ui", file(node, "index.html"));
     pages.put("/ui/", file(node, "index.html"));
     FILES.forEach(name -> pages.put("/ui/" + name, file(node, name)));
     pages.put("/ui/api/cluster", authenticated(node, new ClusterView(node, traffic)::render));
-    pages.put("/ui/api/problems", authenticated(node, query -> problems(node, query)));
-    Map.<String, View>ofEntries(
+    pages.put(
+        "/ui/api/problems",
+        authenticated(node, query -> problems(node, query).thenApply(ProblemsView::json)));
+    Map.<String, View<Bytes>>ofEntries(
             Map.entry("buckets", KeyViews::buckets),
             Map.entry("keys", new KeyViews()::keys),
             Map.entry("key", KeyViews::history),
@@ -142,12 +162,15 @@ public final class ConsoleExtension implements HttpExtension {
   }
 
   /** Lists the cluster's problems even when an outage hides those of the buckets. */
-  private CompletionStage<Bytes> problems(Node node, Query query) {
+  private CompletionStage<Problems> problems(Node node, Query query) {
     return new ProblemsView(node)
         .begin(query)
         .thenCompose(
             found ->
-                whenCurrent(node, current -> ProblemsView.finish(found, current), query)
+                whenCurrent(
+                        node,
+                        current -> ProblemsView.finish(found, current, clock.instant()),
+                        query)
                     .exceptionallyCompose(
                         failure -> {
                           Throwable cause = Waiting.causeOf(failure);
@@ -157,12 +180,12 @@ public final class ConsoleExtension implements HttpExtension {
                             return CompletableFuture.failedStage(cause);
                           }
                           found.skip("buckets: this node cannot read current data");
-                          return CompletableFuture.completedStage(ProblemsView.json(found));
+                          return CompletableFuture.completedStage(found);
                         }));
   }
 
   /** Confirms that there is a leader first, so that an outage does not occupy the worker. */
-  private CompletionStage<Bytes> whenCurrent(Node node, View view, Query query) {
+  private <T> CompletionStage<T> whenCurrent(Node node, View<T> view, Query query) {
     return node.store()
         .readBarrier()
         .copy()

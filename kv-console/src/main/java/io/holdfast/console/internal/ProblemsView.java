@@ -14,36 +14,22 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.node.internal.HttpExtension;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** The first page: the problems in everything that the user may read. */
 record ProblemsView(HttpExtension.Node node) {
-  /** Reads the nodes' status, or nothing for a standalone server. Needs no leader. */
-  CompletionStage<Optional<ClusterStatus>> status() {
-    return node.cluster()
-        .<CompletionStage<Optional<ClusterStatus>>>map(
-            cluster -> cluster.status().thenApply(Optional::of))
-        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
-  }
-
   /** Checks the nodes, their credentials and the quota. */
-  CompletionStage<Problems> ofCluster(CompletionStage<Optional<ClusterStatus>> status) {
+  CompletionStage<Problems> ofCluster(CompletionStage<ClusterStatus> status) {
     return status.thenCombine(node.credentials().get(), this::ofCluster);
   }
 
-  private Problems ofCluster(Optional<ClusterStatus> status, List<NodeCredentials> credentials) {
+  private Problems ofCluster(ClusterStatus status, List<NodeCredentials> credentials) {
     var problems = new Problems();
     problems.checkCredentials(credentials, Instant.now());
-    status.ifPresent(problems::checkNodes);
-    if (status.isEmpty()) {
-      node.store()
-          .writeRefusal()
-          .ifPresent(why -> problems.addRefusal(node.name(), String.valueOf(why.getMessage())));
-    }
-    checkQuota(problems, status.isEmpty());
+    problems.checkNodes(status);
+    checkQuota(problems, node.cluster().isEmpty());
     return problems;
   }
 
@@ -64,7 +50,7 @@ record ProblemsView(HttpExtension.Node node) {
   /** Starts the list with the cluster's problems, if the user may see them. */
   CompletionStage<Problems> begin(Query query) {
     if (query.mayMonitor()) {
-      return ofCluster(status());
+      return ofCluster(node.health().get());
     }
     var problems = new Problems();
     problems.skip("nodes and quota: they need 'monitor: true'");
@@ -72,10 +58,10 @@ record ProblemsView(HttpExtension.Node node) {
   }
 
   /** Adds the problems of the buckets, on the worker thread. */
-  static Bytes finish(Problems problems, Query query) throws InterruptedException {
+  static Problems finish(Problems problems, Query query, Instant now) throws InterruptedException {
     query.checkLockDelays(problems);
-    problems.checkBuckets(query, Instant.now(), Problems.LOCK_THRESHOLD);
-    return json(problems);
+    problems.checkBuckets(query, now, Problems.LOCK_THRESHOLD);
+    return problems;
   }
 
   static Bytes json(Problems problems) {

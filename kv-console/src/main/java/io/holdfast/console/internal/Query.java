@@ -17,8 +17,10 @@ import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.net.json.JsonBody;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -39,6 +41,14 @@ final class Query implements Buckets {
     this.user = user;
     this.request = request;
     this.search = request.parameter("q").toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the node's own access to all buckets, for results that reveal no names or values. */
+  static Query ofEverything(LocalStore store) {
+    return new Query(
+        store,
+        Identity.ANYONE,
+        new PageRequest(InetAddress.getLoopbackAddress(), "", "", Map.of()));
   }
 
   String parameter(String name) {

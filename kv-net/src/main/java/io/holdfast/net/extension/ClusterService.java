@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
@@ -29,6 +30,7 @@ public final class ClusterService implements RequestService {
 
   private final @Nullable ClusterControl cluster;
   private final Supplier<CompletionStage<List<NodeCredentials>>> credentials;
+  private final @Nullable Supplier<CompletionStage<ClusterStatus>> health;
 
   /** Creates a service that delegates to {@code cluster}. */
   public ClusterService(ClusterControl cluster) {
@@ -42,6 +44,15 @@ public final class ClusterService implements RequestService {
   public ClusterService(
       @Nullable ClusterControl cluster,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials) {
+    this(cluster, credentials, null);
+  }
+
+  /** Creates a service that also reports the {@code health} of a standalone server on request. */
+  public ClusterService(
+      @Nullable ClusterControl cluster,
+      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
+      @Nullable Supplier<CompletionStage<ClusterStatus>> health) {
+    this.health = health;
     this.cluster = cluster;
     this.credentials = credentials;
   }
@@ -54,7 +65,7 @@ public final class ClusterService implements RequestService {
   @Override
   public void handle(Request request, Reply reply) {
     var verb = ClusterVerb.parse(request.subject());
-    if (verb.isEmpty() || (cluster == null && !asksForCredentials(verb.get(), request))) {
+    if (verb.isEmpty() || (cluster == null && !appliesToStandalone(verb.get(), request))) {
       reply.noResponders();
       return;
     }
@@ -64,9 +75,14 @@ public final class ClusterService implements RequestService {
                 reply.send(failure == null ? body : ExtensionService.refusal(request, failure)));
   }
 
-  private static boolean asksForCredentials(ClusterVerb verb, Request request) {
+  private boolean appliesToStandalone(ClusterVerb verb, Request request) {
+    return asksFor("credentials", verb, request)
+        || (health != null && asksFor("health", verb, request));
+  }
+
+  private static boolean asksFor(String flag, ClusterVerb verb, Request request) {
     try {
-      return verb == ClusterVerb.STATUS && JsonFields.parse(request.payload()).flag("credentials");
+      return verb == ClusterVerb.STATUS && JsonFields.parse(request.payload()).flag(flag);
     } catch (MalformedJsonException e) {
       return false;
     }
@@ -79,7 +95,10 @@ public final class ClusterService implements RequestService {
       if (!Version.isSupported(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
-      if (cluster == null || asksForCredentials(verb, request)) {
+      if (health != null && asksFor("health", verb, request)) {
+        return health.get().thenApply(ClusterReply::of);
+      }
+      if (cluster == null || asksFor("credentials", verb, request)) {
         return credentials.get().thenApply(ClusterReply::ofCredentials);
       }
       if (verb == ClusterVerb.STATUS) {

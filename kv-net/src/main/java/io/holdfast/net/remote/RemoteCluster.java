@@ -88,6 +88,14 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
   }
 
+  /** {@return the status of the cluster, or of a standalone server as a cluster without an ID} */
+  @Internal
+  public CompletableFuture<ClusterStatus> health() {
+    var message =
+        new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> fields.flag("health", true)));
+    return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
+  }
+
   /** {@return the credentials of the nodes that respond and run a release that reports them} */
   @Internal
   public CompletableFuture<List<NodeCredentials>> credentials() {

@@ -1,6 +1,7 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Page;
@@ -21,12 +22,14 @@ public interface HttpExtension extends AutoCloseable {
    *
    * @param name the node's name
    * @param cluster empty for a standalone node
+   * @param health asks the nodes for their status; a standalone node is a cluster of one
    * @param credentials asks the nodes about their certificates and users
    */
   record Node(
       String name,
       LocalStore store,
       Optional<ClusterControl> cluster,
+      Supplier<CompletionStage<ClusterStatus>> health,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
       MeterRegistry meters,
       HttpAccess access) {}

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code docs/operations/monitoring.md} lists every meter that a node, a client and the recipes
+ * {@code docs/reference/meters.md} lists every meter that a node, a client and the recipes
  * register, with its type, unit and tags, and no other.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -51,7 +51,7 @@ class MetersPageTest {
   @Test
   void shouldDocumentExactlyTheRegisteredMeters() throws Exception {
     var listed = new TreeMap<String, String>();
-    ROW.matcher(Files.readString(Path.of("../..", "docs/operations/monitoring.md")))
+    ROW.matcher(Files.readString(Path.of("../..", "docs/reference/meters.md")))
         .results()
         .forEach(
             row -> {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.RepairCheck;
 import io.holdfast.cli.Repairs;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.InvalidArgumentException;
@@ -41,14 +42,18 @@ class CredentialRepairsTest {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ofDays(825 - 29));
     var meters = new SimpleMeterRegistry();
     assertContains("expires at", cluster.run(0, CHECK));
-    try (var node = cluster.standalone().meters(meters).start()) {
+    try (var node = cluster.standalone().meters(meters).http(0).start()) {
       var remaining = meters.get("holdfast.certificate.remaining").tag("kind", "node").gauge();
       assertEquals(28, Duration.ofSeconds((long) remaining.value()).toDays());
 
       String status = cluster.admin(1, node, "status");
       assertContains("warning: The certificate of standalone expires at", status);
-      cluster.run(0, repair(status));
-      cluster.reload(node, "n1");
+      RepairCheck.inGauge(node, Kind.CERTIFICATE_EXPIRING);
+      try (var healthy = new RepairCheck.HealthyClient(node.store(), true)) {
+        cluster.run(0, repair(status));
+        cluster.reload(node, "n1");
+        healthy.assertUnharmed(status, Kind.CERTIFICATE_EXPIRING);
+      }
 
       assertContains("no problems\n", cluster.admin(0, node, "status"));
       assertEquals(824, Duration.ofSeconds((long) remaining.value()).toDays());
@@ -76,8 +81,12 @@ class CredentialRepairsTest {
 
       String status = cluster.admin(1, node, "status");
       assertContains("error: The CA certificate of n1 expired at", status);
-      assertContains("Give clients the new ca.pem", cluster.run(0, repair(status)));
-      cluster.reload(node, "n1");
+      RepairCheck.inGauge(node, Kind.CERTIFICATE_EXPIRED);
+      try (var healthy = new RepairCheck.HealthyClient(node.store(), true)) {
+        assertContains("Give clients the new ca.pem", cluster.run(0, repair(status)));
+        cluster.reload(node, "n1");
+        healthy.assertUnharmed(status, Kind.CERTIFICATE_EXPIRED);
+      }
 
       assertContains("no problems\n", cluster.admin(0, node, "status"));
       cluster.write("ca.pem", expired);
@@ -154,8 +163,12 @@ class CredentialRepairsTest {
 
       String status = cluster.admin(1, first, "status");
       assertContains("different users, rights or password hashes: n1 versus n2", status);
-      cluster.reload(second, "n2");
-      assertContains("no problems\n", cluster.admin(0, first, repair(status)));
+      RepairCheck.inGauge(first, Kind.USERS_DIFFER);
+      try (var healthy = new RepairCheck.HealthyClient(first.store(), true)) {
+        cluster.reload(second, "n2");
+        assertContains("no problems\n", cluster.admin(0, first, repair(status)));
+        healthy.assertUnharmed(status, Kind.USERS_DIFFER);
+      }
     }
   }
 
@@ -165,7 +178,7 @@ class CredentialRepairsTest {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String previous = cluster.password("orders");
     var meters = new SimpleMeterRegistry();
-    try (var node = cluster.standalone().meters(meters).start()) {
+    try (var node = cluster.standalone().meters(meters).http(0).start()) {
       String status;
       try (var store = cluster.connect(node, "orders", previous);
           var locks = Locks.on(store)) {
@@ -175,6 +188,11 @@ class CredentialRepairsTest {
 
         status = cluster.admin(1, node, "status");
         assertContains("User 'orders' has 1 connection with its previous password", status);
+        RepairCheck.inGauge(node, Kind.PREVIOUS_PASSWORD);
+        try (var healthy = new RepairCheck.HealthyClient(node.store(), true)) {
+          cluster.admin(1, node, repair(status));
+          healthy.assertUnharmed(status, Kind.PREVIOUS_PASSWORD);
+        }
         assertTrue(hold.held());
       }
       try (var store = cluster.connect(node, "orders", cluster.password("orders"))) {

@@ -50,6 +50,7 @@ public record GeneratedCluster(Path directory, String host) {
         .listen(host, 0)
         .access(config.access())
         .tls(Objects.requireNonNull(config.tls()))
+        .http(0)
         .node(node)
         .cluster(config.settings().cluster().nodes())
         .peerTls(Objects.requireNonNull(config.settings().cluster().tls()))

@@ -134,9 +134,6 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
   /**
    * Returns the latest revision that {@link #at} accepts and at which the keys still had their
    * values of {@code accepted}, or empty if the history has none.
-   *
-   * @param accepted a revision, or 0 for the state before any of the keys was written. That counts
-   *     only if one change has written them, because an earlier one may have been valid too.
    */
   public OptionalLong lastRevisionLike(long accepted, KeyFilter keys) {
     List<Entry> later =
@@ -149,7 +146,7 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
         entries.values().stream()
             .filter(kept -> keys.matches(kept.get(0).key()))
             .anyMatch(kept -> mayBeTruncated(kept) && kept.get(0).revision() > accepted);
-    if (later.isEmpty() || lost || (accepted == 0 && changes.getMin() != changes.getMax())) {
+    if (later.isEmpty() || lost) {
       return OptionalLong.empty();
     }
     long revision =

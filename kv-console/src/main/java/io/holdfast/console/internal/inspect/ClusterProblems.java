@@ -9,18 +9,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Finds the problems of the nodes, and the lock delay after a restore. */
 final class ClusterProblems {
   /** Nodes answer at slightly different times, so a busy cluster always shows some lag. */
   private static final long MAX_LAG_ENTRIES = 5_000;
 
-  private static final String STATUS = "holdfast cluster status";
-
   private ClusterProblems() {}
 
   static List<Problem> of(ClusterStatus status) {
     var problems = new ArrayList<Problem>();
+    String check = status.cluster().isEmpty() ? "holdfast status" : "holdfast cluster status";
+    var releases = new TreeMap<String, String>();
     NodeStatus leader = status.leader().orElse(null);
     if (leader == null) {
       problems.add(
@@ -29,7 +31,7 @@ final class ClusterProblems {
               "",
               "The cluster has no leader: reads and writes fail",
               "Start or reconnect a majority of the nodes, and check",
-              STATUS));
+              check));
     }
     for (NodeStatus node : status.nodes()) {
       String name = node.name();
@@ -41,7 +43,7 @@ final class ClusterProblems {
                 name,
                 "Node " + name + (joining ? " is joining and cannot vote yet" : " is leaving"),
                 joining ? "Start it and let it catch up, and check" : "Wait, and check",
-                STATUS));
+                check));
       } else if (!node.answers()) {
         problems.add(
             problem(
@@ -49,7 +51,7 @@ final class ClusterProblems {
                 name,
                 "Node " + name + " is unreachable at " + node.address(),
                 "Restart or reconnect it, and check",
-                STATUS));
+                check));
       } else if (leader != null && !node.ready()) {
         problems.add(
             problem(
@@ -57,7 +59,7 @@ final class ClusterProblems {
                 name,
                 "Node " + name + " refuses writes: its disk is full, or it cannot reach the leader",
                 "Free disk space or reconnect it, and check",
-                STATUS));
+                check));
       } else if (leader != null && leader.applied() - node.applied() > MAX_LAG_ENTRIES) {
         problems.add(
             problem(
@@ -65,7 +67,10 @@ final class ClusterProblems {
                 name,
                 "Node " + name + " is " + (leader.applied() - node.applied()) + " entries behind",
                 "Examine its disk and network, and check",
-                STATUS));
+                check));
+      }
+      if (!node.release().isEmpty()) {
+        releases.merge(node.release(), name, (some, more) -> some + ", " + more);
       }
       if (node.slowDisk()) {
         problems.add(
@@ -74,8 +79,19 @@ final class ClusterProblems {
                 name,
                 "Node " + name + " has a slow disk: the syncs of its log are delayed",
                 "Examine the disk and what else uses it, and check",
-                STATUS));
+                check));
       }
+    }
+    if (releases.size() > 1) {
+      problems.add(
+          problem(
+              Kind.MIXED_RELEASES,
+              "",
+              releases.entrySet().stream()
+                  .map(each -> each.getKey() + " on " + each.getValue())
+                  .collect(Collectors.joining("; ", "The nodes run different releases: ", "")),
+              "Finish the upgrade one node at a time, and check",
+              check));
     }
     return problems;
   }
@@ -92,15 +108,6 @@ final class ClusterProblems {
         "If they have all stopped, 'recover --lock-delay' can shorten it; otherwise wait, and check",
         "holdfast status",
         Map.of("view", "cluster"));
-  }
-
-  static Problem ofRefusal(String node, String reason) {
-    return problem(
-        Kind.NODE_NOT_READY,
-        node,
-        "Writes are refused: " + reason,
-        "Free disk space on this node, and check",
-        "holdfast status");
   }
 
   private static Problem problem(

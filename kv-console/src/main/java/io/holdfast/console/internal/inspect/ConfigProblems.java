@@ -1,9 +1,12 @@
 package io.holdfast.console.internal.inspect;
 
+import io.holdfast.config.ConfigChange;
+import io.holdfast.config.ConfigDiff;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.history.BucketHistory;
+import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
@@ -16,14 +19,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the rejected values and the withdrawn rollout of a configuration bucket. */
+/** Finds the rejected values and the troubled rollout of a configuration bucket. */
 final class ConfigProblems {
-  private static final Pattern BLAMED_KEY = Pattern.compile("'([\\w./-]+)' is ");
+  private static final int MAX_NAMED = 3;
 
   private ConfigProblems() {}
 
@@ -51,6 +52,20 @@ final class ConfigProblems {
               "The staged change was withdrawn because " + Problems.message(staged.withdrawn()),
               "Discard it",
               "drop " + Problem.argument(bucket)));
+    } else if (staged != null) {
+      List<String> hidden = Waiting.on(StagedKeys.read(buckets.open(bucket), staged)).changed();
+      if (!hidden.isEmpty()) {
+        problems.add(
+            problem(
+                Kind.ROLLOUT_HIDES_CHANGE,
+                bucket,
+                "",
+                "The staged change hides a newer change of "
+                    + names(hidden)
+                    + " from its instances",
+                "Keep the newer change with 'config drop', or replace it with 'config promote --force'; see the instances",
+                "status " + Problem.argument(bucket)));
+      }
     }
     return problems;
   }
@@ -74,11 +89,12 @@ final class ConfigProblems {
       @Nullable BucketHistory history) {
     var rejection = Objects.requireNonNull(instances.get(0).refusals().get(name));
     String summary =
-        "%s is rejected by %d of %d instances: %s"
+        "%s is rejected by %d of %d instances (%s): %s"
             .formatted(
                 name.isEmpty() ? "The configuration" : "Setting '" + name + "'",
                 instances.size(),
                 report.instances().size(),
+                names(instances.stream().map(each -> each.instance().name()).toList()),
                 Problems.message(rejection.reason()));
     StagedChange staged = report.staged();
     String target = Problem.argument(bucket);
@@ -93,56 +109,62 @@ final class ConfigProblems {
           "Discard the staged change",
           "drop " + target);
     }
-    // The name is a key, or the prefix of a record's keys.
-    List<String> filters = name.isEmpty() ? List.of(">") : List.of(name, name + ".>");
-    OptionalLong accepted = oldestAccepted(name, instances);
-    OptionalLong revision =
-        history == null || accepted.isEmpty()
-            ? OptionalLong.empty()
-            : history.lastRevisionLike(accepted.getAsLong(), KeyFilter.of(filters));
-    if (revision.isEmpty()) {
+    // If an instance accepts the value, the fault may be in the others, and it must keep the value.
+    ConfigDiff back =
+        history == null || instances.size() < report.instances().size()
+            ? null
+            : restoration(name, instances, history);
+    if (back == null) {
       return problem(
           Kind.SETTING_REJECTED,
           bucket,
           name,
           summary,
-          "Set a valid value",
-          "set " + target + " " + assignments(name, rejection.reason()));
+          "Correct those instances, or write a valid value with 'config set'; see what each rejects",
+          "status " + target);
     }
+    List<String> keys = back.changes().stream().map(ConfigChange::key).toList();
     return problem(
         Kind.SETTING_REJECTED,
         bucket,
         name,
         summary,
-        "Set a valid value, or restore the last accepted one",
+        "Set a valid value, or restore the last accepted value of " + String.join(", ", keys),
         "rollback %s %d %s"
             .formatted(
                 target,
-                revision.getAsLong(),
-                filters.stream().map(Problem::quote).collect(Collectors.joining(" "))));
+                back.to(),
+                (keys.get(0).startsWith("-") && !bucket.startsWith("-") ? "-- " : "")
+                    + keys.stream().map(Problem::quote).collect(Collectors.joining(" "))));
   }
 
-  /** Prefers a stored value to a default, which an instance also has after a restart. */
-  private static OptionalLong oldestAccepted(String name, List<InstanceReport> instances) {
-    List<Long> known =
-        instances.stream().flatMap(each -> Stream.ofNullable(each.accepted().get(name))).toList();
-    OptionalLong stored = known.stream().mapToLong(Long::longValue).filter(each -> each > 0).min();
-    return stored.isEmpty() && known.size() == instances.size() ? OptionalLong.of(0) : stored;
+  /**
+   * Returns the change back to stored values that were accepted, or null if it would delete a key.
+   */
+  private static @Nullable ConfigDiff restoration(
+      String name, List<InstanceReport> instances, BucketHistory history) {
+    long accepted =
+        instances.stream()
+            .mapToLong(each -> each.accepted().getOrDefault(name, 0L))
+            .min()
+            .orElse(0);
+    // The name is a key, or the prefix of a record's keys.
+    String filter = name.isEmpty() ? ">" : history.entries().containsKey(name) ? name : name + ".>";
+    var keys = KeyFilter.of(List.of(filter));
+    OptionalLong revision = history.lastRevisionLike(accepted, keys);
+    if (accepted == 0 || revision.isEmpty()) {
+      return null;
+    }
+    ConfigDiff back =
+        ConfigDiff.between(history.now(), history.at(revision.getAsLong())).only(keys);
+    return back.isEmpty() || back.changes().stream().anyMatch(each -> each.after().isEmpty())
+        ? null
+        : back;
   }
 
-  /** Names the keys of a record that the reason blames, or else the value's own key. */
-  private static String assignments(String name, String reason) {
-    String prefix = name.isEmpty() ? "" : name + ".";
-    List<String> blamed =
-        BLAMED_KEY
-            .matcher(reason)
-            .results()
-            .map(match -> match.group(1))
-            .filter(key -> key.startsWith(prefix))
-            .distinct()
-            .toList();
-    return (blamed.isEmpty() ? List.of(name.isEmpty() ? "KEY" : name) : blamed)
-        .stream().map(key -> Problem.quote(key) + "=VALUE").collect(Collectors.joining(" "));
+  private static String names(List<String> all) {
+    return String.join(", ", all.subList(0, Math.min(MAX_NAMED, all.size())))
+        + (all.size() > MAX_NAMED ? " and others" : "");
   }
 
   private static Problem problem(

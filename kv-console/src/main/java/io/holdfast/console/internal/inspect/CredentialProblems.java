@@ -49,7 +49,7 @@ final class CredentialProblems {
                     user,
                     "User '%s' has %d %s with its previous password"
                         .formatted(user, count, count == 1 ? "connection" : "connections"),
-                    "Restart those clients with the new password before you remove the previous one, and check",
+                    "Give those clients the new password before you remove the previous one (a client with --password-file needs no restart, and is counted until then), and check",
                     STATUS)));
     return problems;
   }

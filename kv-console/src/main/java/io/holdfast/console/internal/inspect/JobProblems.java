@@ -6,7 +6,10 @@ import io.holdfast.schedule.internal.model.JobReport;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the problem of a job. */
+/**
+ * Finds the problems of a job. No command starts a run, because only its owner knows if that is
+ * safe.
+ */
 final class JobProblems {
   private JobProblems() {}
 
@@ -19,51 +22,46 @@ final class JobProblems {
               Kind.JOB_NO_PROCESS,
               job,
               "",
-              "Start a process that defines it ('job pause' silences a retired job); see its runs",
-              "status");
+              "Start a process that defines it ('job pause' silences a retired job)");
       case OVERDUE ->
           problem(
               Kind.JOB_OVERDUE,
               job,
               job.leader().isEmpty() ? "" : "; the leader is " + job.leader(),
-              "Check that the leader defines it ('job pause' silences a retired job); see its runs",
-              "status");
+              "Check that the leader defines it ('job pause' silences a retired job)");
       case OVER_LIMIT ->
           problem(
               Kind.JOB_OVER_LIMIT,
               job,
               "; it runs in " + job.status().runs().get(0).by(),
-              "Restart that process, and give the job's blocking calls a timeout; see its runs",
-              "status");
+              "Restart that process, and give the job's blocking calls a timeout");
       case FAILING ->
           problem(
               Kind.JOB_FAILING,
               job,
               failure == null ? "" : ": " + Problems.message(failure.error()),
-              "Correct the cause, and run it again",
-              "trigger");
+              "Correct the cause ('job trigger' runs it again)");
       case OVERRUNNING ->
+          problem(Kind.JOB_OVERRUNNING, job, "", "Give it a time limit or a longer period");
+      case MISSED, INTERRUPTED ->
           problem(
-              Kind.JOB_OVERRUNNING,
+              Kind.JOB_MISSED,
               job,
               "",
-              "Give it a time limit or a longer period; see its runs",
-              "status");
-      case MISSED, INTERRUPTED -> problem(Kind.JOB_MISSED, job, "", "Run it now", "trigger");
+              "If a late or repeated run is safe, start one with 'job trigger'");
     };
   }
 
-  private static Optional<Problem> problem(
-      Kind kind, JobReport job, String detail, String remedy, String subcommand) {
+  private static Optional<Problem> problem(Kind kind, JobReport job, String detail, String remedy) {
     return Optional.of(
         new Problem(
             kind,
             job.bucket(),
             job.name(),
             "Job '" + job.name() + "': " + job.warning() + detail,
-            remedy,
-            "holdfast job %s --bucket=%s %s"
-                .formatted(subcommand, job.bucket(), Problem.argument(job.name())),
+            remedy + "; see its runs",
+            "holdfast job status --bucket=%s %s"
+                .formatted(job.bucket(), Problem.argument(job.name())),
             Map.of("view", "jobs", "bucket", job.bucket(), "name", job.name())));
   }
 }

@@ -31,6 +31,10 @@ import java.util.stream.Collectors;
 record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Problem> found) {
   private static final int MAX_CYCLE_NAMED = 5;
 
+  /** A long hold may be legitimate, and an eviction would abort its work. */
+  private static final String INSPECT =
+      "If the holder is stuck, remove it with 'lock evict'; see who holds it";
+
   /** Checks the locks. The scheduler holds a drain lock for as long as a job runs. */
   void check(LockTable table, List<JobReport> jobs) {
     boolean hasJobs = !jobs.isEmpty();
@@ -45,7 +49,7 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
             Kind.LOCK_FOREIGN,
             lock,
             title(lock) + " is blocked by a key that no lock client wrote",
-            "Remove the key",
+            "Delete that key and its value",
             evict(lock, lock.holders().get(0)));
       } else if (purpose == Purpose.ELECTION
           || (hasJobs && lock.name().equals(JobReport.ELECTION))) {
@@ -81,7 +85,7 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
             bucket,
             cycle.get(0).lock().name(),
             "Deadlock: " + waits + (omitted > 0 ? "; and " + omitted + " more" : ""),
-            "Evict the newest holder",
+            "Evict the newest holder, which loses its lock",
             evict(victim.lock(), victim.holder()),
             Map.of("view", "locks", "bucket", bucket)));
   }
@@ -105,7 +109,6 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
     LockEntry holder = lock.holders().isEmpty() ? null : lock.holders().get(0);
     if (!lock.waiters().isEmpty() && isLong(lock.waiters().get(0).details())) {
       LockEntry first = lock.waiters().get(0);
-      boolean stuck = holder != null && isLong(holder.details());
       report(
           Kind.LOCK_LONG_WAIT,
           lock,
@@ -116,17 +119,15 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
                   first.label(),
                   age(first),
                   holder == null ? "" : "; " + holder.label() + " has held it for " + age(holder)),
-          stuck ? "If the holder is stuck, evict it" : "See who holds it",
-          holder != null && stuck
-              ? evict(lock, holder)
-              : "holdfast lock why " + bucketOption() + Problem.argument(lock.name()));
+          INSPECT,
+          why(lock));
     } else if (holder != null && holder.details().grip() == Grip.HELD && isLong(holder.details())) {
       report(
           Kind.LOCK_LONG_HOLD,
           lock,
           title(lock) + " has been held by " + holder.label() + " for " + age(holder),
-          "If the holder is stuck, evict it",
-          evict(lock, holder));
+          INSPECT,
+          why(lock));
     }
   }
 
@@ -141,6 +142,10 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
 
   private static String title(LockState lock) {
     return "The " + lock.kind().label() + " '" + lock.name() + "'";
+  }
+
+  private String why(LockState lock) {
+    return "holdfast lock why " + bucketOption() + Problem.argument(lock.name());
   }
 
   /** Names the token, so that running the command late cannot evict a successor. */

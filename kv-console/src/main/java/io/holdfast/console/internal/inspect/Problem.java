@@ -10,7 +10,8 @@ import java.util.Map;
  * @param name the node, lock, election, job or setting, or empty for the whole store or bucket
  * @param summary what is wrong; it contains users' text, with secrets masked
  * @param remedy what to do, ending in the purpose of {@code command}
- * @param command a shell command that repairs the problem or, if none can, shows more
+ * @param command a shell command that is safe to paste: it repairs the problem and loses only what
+ *     {@code remedy} names or, if the right repair is unknown, it shows the facts
  * @param details the console route of the page with the details
  */
 public record Problem(
@@ -45,6 +46,7 @@ public record Problem(
     NODE_SLOW_DISK(false),
     NODE_LAGGING(false),
     NODE_CHANGING(false),
+    MIXED_RELEASES(false),
     CERTIFICATE_EXPIRING(false),
     USERS_DIFFER(false),
     PREVIOUS_PASSWORD(false),
@@ -53,6 +55,7 @@ public record Problem(
     LOCK_LONG_HOLD(false),
     JOB_OVERRUNNING(false),
     JOB_MISSED(false),
+    ROLLOUT_HIDES_CHANGE(false),
     ROLLOUT_WITHDRAWN(false);
 
     private final boolean error;

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Collects the problems that the console's first page and {@code holdfast status} show. The caller
+ * Collects the problems that the console, its gauges and {@code holdfast status} show. The caller
  * supplies whatever its user may read, and names the rest with {@link #skip}. Not thread-safe.
  */
 public final class Problems {
@@ -64,11 +64,6 @@ public final class Problems {
     if (!left.isZero()) {
       add(ClusterProblems.ofLockDelay(bucket, left));
     }
-  }
-
-  /** Reports that a standalone server refuses writes. */
-  public void addRefusal(String node, String reason) {
-    add(ClusterProblems.ofRefusal(node, reason));
   }
 
   /**
@@ -119,6 +114,11 @@ public final class Problems {
   /** Returns the first problems of each kind, most urgent first. */
   public List<Problem> list() {
     return listed.stream().sorted(Comparator.comparing(Problem::kind)).toList();
+  }
+
+  /** Returns the number of problems of a kind, including those that {@link #list} leaves out. */
+  public int count(Problem.Kind kind) {
+    return counts.getOrDefault(kind, 0);
   }
 
   /** Returns the number of problems that {@link #list} leaves out. */

@@ -78,7 +78,7 @@ class ProblemsTest {
 
   @Test
   void shouldLimitListedProblemsPerKindAndShellQuoteLockNames() throws Exception {
-    var held = locks.mutex("a'; reboot").acquire(Duration.ofMinutes(1));
+    locks.mutex("a'; reboot").acquire(Duration.ofMinutes(1));
     for (int i = 0; i < Problems.MAX_LISTED + 2; i++) {
       plant("locks", "lock.x" + i + ":a");
     }
@@ -86,9 +86,7 @@ class ProblemsTest {
     problems.checkQuota(new QuotaStatus(2, 1, false), List.of());
     assertEquals(3, problems.omitted());
     assertEquals(Kind.STORE_FULL, problems.list().get(0).kind());
-    assertEquals(
-        "holdfast lock evict --holder=" + held.token() + " 'a'\\''; reboot'",
-        problems.list().get(1).command());
+    assertEquals("holdfast lock why 'a'\\''; reboot'", problems.list().get(1).command());
   }
 
   @ParameterizedTest

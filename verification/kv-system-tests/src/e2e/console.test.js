@@ -38,6 +38,17 @@ test('follows a lock from the command line, and shows its name as text', async (
   await page.shows('There is no holder');
 });
 
+test('escapes direction overrides and control characters', async () => {
+  const holder = client('lock', 'rtl\u202egnp.exe', '--', 'sleep', '600');
+  await client('kv', 'put', 'settings', 'banner', 'one\ntwo\u001b[31m').exits(0);
+  await page.follow('Locks');
+  await page.shows('rtl\\u202egnp.exe');
+  await holder.stop('SIGTERM');
+  await page.follow('Keys');
+  await page.shows('two\\u001b[31m');
+  assert.equal(await page.locator('code', {hasText: 'two\\u001b'}).textContent(), 'one\ntwo\\u001b[31m');
+});
+
 test('shows leaders and job runs', async () => {
   await page.follow('Elections');
   await page.shows(/orders-\d:8080/);

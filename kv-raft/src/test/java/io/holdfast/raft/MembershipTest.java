@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
@@ -370,7 +369,7 @@ class MembershipTest {
   @Test
   void shouldRejectMembershipChangesThatAreInvalidOrWouldLoseTheQuorum() throws Exception {
     startThree();
-    assertThrows(AlreadyExistsException.class, () -> now(cluster("n1").add("n2", address("n5"))));
+    refused("already", () -> now(cluster("n1").add("n2", address("n5"))));
     refused("same peer address", () -> now(cluster("n1").add("n9", address("n2"))));
     refused("HOST:PORT", () -> now(cluster("n1").add("n9", "nowhere")));
     refused("node name", () -> now(cluster("n1").add("n 9", address("n5"))));

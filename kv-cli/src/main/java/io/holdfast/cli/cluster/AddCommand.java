@@ -1,6 +1,9 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.kv.AlreadyExistsException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -24,6 +27,13 @@ final class AddCommand extends JoinTokenCommand {
 
   @Override
   CompletionStage<String> request(ClusterControl cluster) {
-    return cluster.add(node(), address);
+    return cluster.add(node(), address).exceptionallyCompose(AddCommand::classify);
+  }
+
+  /** The protocol has one error code for every refused membership change. */
+  private static CompletionStage<String> classify(Throwable failure) {
+    String message = String.valueOf(Waiting.causeOf(failure).getMessage());
+    return CompletableFuture.failedStage(
+        message.contains("already has a node") ? new AlreadyExistsException(message) : failure);
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.raft.cluster;
 
-import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.log.MemberList;
@@ -164,7 +163,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   /** Returns a copy with a new node, which gets the next number. */
   Roster with(String name, InetSocketAddress address) {
     if (named(name).isPresent()) {
-      throw new AlreadyExistsException(
+      throw new InvalidArgumentException(
           ("the cluster already has a node '%1$s': choose another name or, if it lost its join "
                   + "token or its data, get a new token with 'holdfast cluster heal %1$s'")
               .formatted(name));

@@ -101,6 +101,18 @@ class DirectoryCommandsTest {
   }
 
   @Test
+  void shouldSayHowToGetAnotherTokenWhenANodeIsAddedTwice() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
+    try (var node = cluster.startMember("n1")) {
+      String add = "cluster add n2 " + cluster.host() + ":7000 --timeout 30s";
+      cluster.admin(0, node, add);
+
+      assertTrue(cluster.admin(1, node, add).contains("'holdfast cluster heal n2'"));
+      assertTrue(cluster.admin(0, node, "cluster heal n2").contains("hfjoin"));
+    }
+  }
+
+  @Test
   void shouldListenOnAllAddressesIfTheHostIsADnsName() throws Exception {
     var cluster = new GeneratedCluster(directory, "127.0.0.1");
     cluster.run(0, "cluster init --dir DIR kv1 192.0.2.2");

@@ -144,6 +144,63 @@ class StatusCommandTest {
     await();
   }
 
+  private Partitions impatientPartitions() {
+    return Partitions.on(status.store(), options -> options.leaseTtl(Duration.ofSeconds(1)));
+  }
+
+  @Test
+  @Repairs(Kind.PARTITION_FAILING)
+  void shouldReportAFailingPartitionWithItsErrorUntilItWorks() throws Exception {
+    var broken = new AtomicBoolean(true);
+    try (var partitions = impatientPartitions()) {
+      partitions
+          .of("tenants", List.of("acme", "other"))
+          .repeat(
+              (tenant, hold) -> {
+                if (broken.get() && tenant.equals("acme")) {
+                  throw new IllegalStateException("cannot reach postgres://app:hunter2@db");
+                }
+                return false;
+              });
+
+      var failing = await("partition-failing");
+      assertTrue(failing.toString().contains("1 of 2, such as 'acme'"), failing.toString());
+      inspect(failing, "IllegalStateException: cannot reach postgres://app:(secret)@db");
+      assertFalse(status.printed().contains("hunter2"));
+      broken.set(false);
+      await();
+    }
+  }
+
+  @Test
+  @Repairs({Kind.PARTITION_STALLED, Kind.PARTITION_STUCK})
+  void shouldReportACallThatHangsAndThenIgnoresItsInterrupts() throws Exception {
+    var mayReturn = new CompletableFuture<Boolean>();
+    try (var partitions = impatientPartitions()) {
+      var hanging = new CompletableFuture<String>();
+      var worker =
+          partitions
+              .of("tenants", List.of("a", "b"))
+              .maxConcurrentCalls(1)
+              .gracePeriod(Duration.ofMillis(50))
+              .repeat((tenant, hold) -> hanging.complete(tenant) && mayReturn.join());
+
+      inspect(await("partition-stalled"), "stalled: ");
+      Eventually.until(
+          LONG,
+          "both are reported",
+          () ->
+              status.run("--json") == 1
+                  && problems().toString().contains("2 of 2, such as 'a', 'b'"));
+      worker.update(List.of());
+      inspect(await("partition-stuck"), "tenants/" + hanging.get() + "  moving");
+      mayReturn.complete(false);
+      await();
+    } finally {
+      mayReturn.complete(false);
+    }
+  }
+
   @Test
   @Repairs({Kind.JOB_FAILING, Kind.JOB_NO_PROCESS})
   void shouldReportJobsThatFailOrThatNoProcessRuns() throws Exception {

@@ -20,8 +20,9 @@ public interface PartitionSet {
 
   /**
    * Returns a set whose tasks get another time to stop. A task that is still running that long
-   * after the request is interrupted, and then again at the same interval. Defaults to the lease
-   * TTL.
+   * after the request is interrupted, and then again at the same interval. From the second
+   * interrupt on, its hold is no longer {@linkplain io.holdfast.locks.Hold#held held}. Defaults to
+   * the lease TTL.
    *
    * @param period the grace period; 1 ms to one day
    * @return the set

@@ -170,6 +170,30 @@ class PartitionTaskTest {
   }
 
   @Test
+  void shouldEndAnOverdueTaskThatLoopsOnItsHoldAndSwallowsInterrupts() throws Exception {
+    var worker =
+        set.gracePeriod(Duration.ofMillis(20))
+            .run(
+                (tenant, hold) -> {
+                  events.add("runs");
+                  while (hold.held()) {
+                    awaitInterrupt();
+                  }
+                  events.add("is taken: " + isTaken());
+                });
+    assertEquals("runs", events.take());
+
+    worker.remove("acme");
+
+    assertEquals("is taken: true", events.take());
+    Eventually.until(Duration.ofSeconds(30), "it is released", () -> !isTaken());
+  }
+
+  private boolean isTaken() {
+    return partitions.ownerAsync("tenants", "acme").join().isPresent();
+  }
+
+  @Test
   void shouldShareABoundedPoolAmongBusyPartitions() throws Exception {
     var names = IntStream.range(0, 50).mapToObj(i -> "p" + i).toList();
     var active = new AtomicInteger();
@@ -241,6 +265,8 @@ class PartitionTaskTest {
     assertThrows(InvalidArgumentException.class, () -> set.repeat(Duration.ZERO, (p, h) -> true));
     assertThrows(InvalidArgumentException.class, () -> set.as("a", TTL.negated()));
     assertThrows(InvalidArgumentException.class, () -> worker.add("x".repeat(500)));
+    assertThrows(InvalidArgumentException.class, () -> worker.add("a\uD800"));
+    assertThrows(InvalidArgumentException.class, () -> set.as("\uDC00", TTL));
     assertThrows(InvalidArgumentException.class, () -> worker.update(tooMany));
     Eventually.until(
         Duration.ofSeconds(30), "it owns acme", () -> worker.owned().equals(Set.of("acme")));

@@ -1,8 +1,10 @@
 package io.holdfast.cli.partition;
 
 import io.holdfast.cli.support.TerminalText;
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Partitions.Owner;
 import io.holdfast.election.internal.partition.PartitionReport;
+import io.holdfast.election.internal.partition.Trouble;
 import io.holdfast.kv.KeyValueStore;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "ls",
     aliases = "list",
     mixinStandardHelpOptions = true,
-    description = "List the partitions with their owners and fencing tokens.")
+    description = "List the partitions with their owners, fencing tokens and problems.")
 final class LsCommand extends SetCommand {
   @Parameters(paramLabel = "SET", arity = "0..1", description = "The set (default: all).")
   private @Nullable String name;
@@ -44,6 +46,13 @@ final class LsCommand extends SetCommand {
     }
     if (partition.state() != PartitionReport.State.OWNED && !partition.assignee().isEmpty()) {
       line.append("  assigned to ").append(partition.assignee());
+    }
+    Trouble trouble = partition.trouble();
+    if (trouble != null) {
+      String reason = Problems.message(trouble.reason());
+      fields.put("problem", trouble.cause().id());
+      fields.put("reason", reason);
+      line.append("  ").append(trouble.cause().id()).append(": ").append(reason);
     }
     print(TerminalText.line(line.toString()), fields);
   }

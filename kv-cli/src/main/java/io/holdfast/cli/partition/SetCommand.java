@@ -28,7 +28,7 @@ abstract class SetCommand extends SearchingCommand {
     }
     String only = bucket == null ? Partitions.BUCKET : bucket;
     try {
-      var found = store.bucket(only).entries(PartitionReport.PLANS, PartitionReport.LOCKS);
+      var found = store.bucket(only).entries(PartitionReport.FILTERS.toArray(String[]::new));
       return PartitionReport.of(only, found.items(), Instant.now());
     } catch (NotFoundException e) {
       if (only.equals(Partitions.BUCKET)) {

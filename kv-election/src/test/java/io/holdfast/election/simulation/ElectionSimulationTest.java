@@ -32,6 +32,12 @@ class ElectionSimulationTest {
     check(PartitionSimulation::run, SCHEDULES / 2);
   }
 
+  @Test
+  @Tag("G50")
+  void shouldRunOrReportEveryPartitionBesideBadWorkers() throws IOException {
+    check(BadDeploymentSimulation::run, SCHEDULES / 2);
+  }
+
   private static void check(Function<SimulatedWorld, ElectionSimulation.Report> play, int schedules)
       throws IOException {
     Long single = Long.getLong("holdfast.seed");

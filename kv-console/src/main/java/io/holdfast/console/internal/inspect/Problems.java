@@ -36,7 +36,10 @@ public final class Problems {
   private static final int MAX_MESSAGE_LENGTH = 500;
 
   private static final List<String> FILTERS =
-      Stream.of(LockTable.FILTERS, JobReport.JOB_FILTERS, List.of(PartitionReport.PLANS))
+      Stream.of(
+              LockTable.FILTERS,
+              JobReport.JOB_FILTERS,
+              List.of(PartitionReport.PLANS, PartitionReport.NOTES))
           .flatMap(List::stream)
           .toList();
 
@@ -82,7 +85,7 @@ public final class Problems {
           List<Entry> entries = buckets.entries(name, FILTERS);
           List<JobReport> jobs = JobReport.of(name, entries, now);
           PartitionReport.of(name, entries, now)
-              .forEach(set -> PartitionProblems.of(set).ifPresent(this::add));
+              .forEach(set -> PartitionProblems.of(set).forEach(this::add));
           jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));
           new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
         } else if (config != null) {

@@ -6,39 +6,60 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Assigns partitions to members, as a pure function. Shares are as even as the members' knowledge
- * allows. If all members know the same partitions, the fewest possible change their owner.
+ * allows. If all members know the same partitions, the fewest possible change their owner. Ties are
+ * broken by hashes, so that similar names do not run together.
  */
 final class Assignment {
-  private static final Comparator<Share> SMALLEST_FIRST =
-      Comparator.<Share>comparingInt(Share::size).thenComparing(share -> share.member);
+  /**
+   * What is known about a live member.
+   *
+   * @param known the partitions that it can work on
+   * @param current its share so far, which may overlap with others
+   * @param kept the partitions outside its share that it still runs
+   * @param extra the number of further partitions that count towards its share
+   */
+  record Member(Set<String> known, Set<String> current, Set<String> kept, int extra) {}
 
   private static final class Share {
     final String member;
     final Set<String> known;
+    final int extra;
 
     /** New partitions come last, because moving them again costs nothing. */
     final List<String> partitions = new ArrayList<>();
 
-    Share(String member, Set<String> known) {
+    Share(String member, Set<String> known, int extra) {
       this.member = member;
       this.known = known;
+      this.extra = extra;
     }
 
     int size() {
-      return partitions.size();
+      return partitions.size() + extra;
+    }
+
+    /** Takes those of the partitions that are free and that the member knows. */
+    void take(Stream<String> wanted, Set<String> free) {
+      for (String partition : wanted.toList()) {
+        if (known.contains(partition) && free.remove(partition)) {
+          partitions.add(partition);
+        }
+      }
     }
 
     /** Returns the index of the last partition that {@code other} knows, or -1. */
     int lastKnownTo(Share other) {
-      int index = size() - 1;
+      int index = partitions.size() - 1;
       while (index >= 0 && !other.known.contains(partitions.get(index))) {
         index--;
       }
@@ -51,40 +72,55 @@ final class Assignment {
   /**
    * Returns the share of each member.
    *
+   * @param set the name of the set, which varies the order among sets with the same names
    * @param partitions the partitions to assign; those that no member knows are left out
-   * @param known the partitions that each member can work on
-   * @param current the shares so far, which may overlap and include former members
    */
   static Map<String, Set<String>> of(
-      Set<String> partitions, Map<String, Set<String>> known, Map<String, Set<String>> current) {
+      String set, Set<String> partitions, Map<String, Member> members) {
+    Comparator<String> order =
+        Comparator.<String>comparingLong(name -> hash(set, name)).thenComparing(name -> name);
     var shares = new ArrayList<Share>();
-    var free = new TreeSet<>(partitions);
-    for (var member : new TreeMap<>(known).entrySet()) {
-      var share = new Share(member.getKey(), member.getValue());
-      for (String partition : new TreeSet<>(current.getOrDefault(share.member, Set.of()))) {
-        if (share.known.contains(partition) && free.remove(partition)) {
-          share.partitions.add(partition);
-        }
-      }
-      shares.add(share);
+    var free = new HashSet<>(partitions);
+    var ordered = new TreeMap<String, Member>(order);
+    ordered.putAll(members);
+    ordered.forEach(
+        (id, member) -> {
+          var share = new Share(id, member.known, member.extra);
+          share.take(member.current.stream().sorted(order), free);
+          shares.add(share);
+        });
+    for (Share share : shares) {
+      var kept = Objects.requireNonNull(members.get(share.member)).kept;
+      share.take(kept.stream().sorted(order), free);
     }
-    for (String partition : free) {
+    for (String partition : free.stream().sorted(order).toList()) {
       shares.stream()
           .filter(share -> share.known.contains(partition))
-          .min(SMALLEST_FIRST)
+          .min(comparingInt(Share::size))
           .ifPresent(share -> share.partitions.add(partition));
     }
-    balance(shares);
+    // The share of a successor that does not come is about to return to where it still runs.
+    if (members.values().stream().allMatch(member -> member.kept.isEmpty())) {
+      balance(shares);
+    }
     var result = new TreeMap<String, Set<String>>();
     shares.forEach(share -> result.put(share.member, Set.copyOf(share.partitions)));
     return result;
+  }
+
+  /** Mixes the hash codes with the finalizer of SplitMix64. */
+  private static long hash(String set, String name) {
+    long bits = ((long) set.hashCode() << 32) ^ name.hashCode();
+    bits = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
+    bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
+    return bits ^ (bits >>> 31);
   }
 
   /** A smallest share that cannot grow never can, because later moves bypass all it can reach. */
   private static void balance(List<Share> shares) {
     var open = new ArrayList<>(shares);
     while (!open.isEmpty()) {
-      open.sort(comparingInt(Share::size).reversed().thenComparing(share -> share.member));
+      open.sort(comparingInt(Share::size).reversed());
       Share smallest = open.get(open.size() - 1);
       if (open.get(0).size() < smallest.size() + 2) {
         return;

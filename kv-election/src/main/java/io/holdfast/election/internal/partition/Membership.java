@@ -3,33 +3,41 @@ package io.holdfast.election.internal.partition;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.internal.Retry;
 import io.holdfast.locks.Group;
-import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a worker in its group, with the partitions that it knows as its value. One request is
- * active at a time. Confined to the worker's mailbox.
+ * Keeps a member in a group, with a value that changes. One request is active at a time. Confined
+ * to the worker's mailbox.
  */
-final class Membership {
+final class Membership<T> {
   private final WorkerContext context;
+  private final Group group;
   private final String id;
-  private final Duration restartDelay;
-  private final KnownPartitions known;
+  private final Supplier<T> value;
+  private final Function<T, Bytes> format;
   private final Retry retry;
   private Group.@Nullable Membership joined;
   private @Nullable CompletableFuture<?> request;
-  private @Nullable Set<String> sent;
+  private @Nullable T sent;
   private boolean left;
 
-  Membership(WorkerContext context, String id, Duration restartDelay, KnownPartitions known) {
+  Membership(
+      WorkerContext context,
+      Group group,
+      String id,
+      String operation,
+      Supplier<T> value,
+      Function<T, Bytes> format) {
     this.context = context;
+    this.group = group;
     this.id = id;
-    this.restartDelay = restartDelay;
-    this.known = known;
-    this.retry = context.retry("join the workers");
+    this.value = value;
+    this.format = format;
+    this.retry = context.retry(operation);
   }
 
   /** Takes the next step, if there is one. */
@@ -38,17 +46,17 @@ final class Membership {
       return;
     }
     collect();
-    Set<String> current = known.snapshot();
+    T current = value.get();
     if (retry.isDue() && !current.equals(sent)) {
-      request = send(new PartitionList(current, restartDelay, null).write());
+      request = send(format.apply(current));
       sent = current;
       context.when(request, this::advance);
     }
   }
 
-  private CompletableFuture<?> send(Bytes value) {
+  private CompletableFuture<?> send(Bytes bytes) {
     try {
-      return joined == null ? context.group().joinAsync(id, value) : joined.updateValueAsync(value);
+      return joined == null ? group.joinAsync(id, bytes) : joined.updateValueAsync(bytes);
     } catch (RuntimeException e) {
       // A store that connects in the background may have turned out to be plain NATS.
       return CompletableFuture.failedFuture(e);

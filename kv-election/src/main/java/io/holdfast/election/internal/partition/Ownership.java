@@ -4,6 +4,7 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
+import io.holdfast.locks.HoldState;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the terms of one partition to its work, and records whether it is owned. Thread-safe. */
@@ -34,8 +35,15 @@ final class Ownership implements TermHandler {
   public void revoked(Leadership ending, Revocation reason, Runnable afterwards) {
     work.revoked(ending, reason, afterwards);
     if (reason instanceof Revocation.Closed) {
-      // Work that is saving its progress before a move must still learn of a loss.
-      ending.onLost(loss -> work.revoked(ending, new Revocation.Lost(loss), afterwards));
+      // Work that is saving its progress before a move must still learn that the hold has ended.
+      ending.onState(
+          state -> {
+            if (state instanceof HoldState.Lost lost) {
+              work.revoked(ending, new Revocation.Lost(lost.reason()), afterwards);
+            } else if (state instanceof HoldState.Released) {
+              work.revoked(ending, new Revocation.Resigned(), afterwards);
+            }
+          });
     }
   }
 

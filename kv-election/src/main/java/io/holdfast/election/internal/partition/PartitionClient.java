@@ -97,7 +97,12 @@ public final class PartitionClient implements Partitions {
     var supervisor = new Supervisor("the worker of '" + keys.set() + "'", options.scheduler());
     var context =
         new WorkerContext(
-            keys, options, leases.group(keys.set()), () -> openBucket(keys), supervisor);
+            keys,
+            options,
+            leases.group(keys.set()),
+            leases.group(Notes.GROUP),
+            () -> openBucket(keys),
+            supervisor);
     return new Worker(this, context, spec, events(keys));
   }
 

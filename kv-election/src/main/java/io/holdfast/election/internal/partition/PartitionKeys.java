@@ -35,7 +35,17 @@ public record PartitionKeys(String set, String lockPrefix, String planPrefix) {
       throw new InvalidArgumentException(
           "a partition of set '" + set + "' has an empty name: use a name such as 'tenant-42'");
     }
+    checkUnicode("partition", partition);
     return lockPrefix + partition;
+  }
+
+  /** An unpaired surrogate would be stored as a question mark. */
+  void checkUnicode(String kind, String name) {
+    if (name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+      throw new InvalidArgumentException(
+          "%s '%s' of set '%s' has an unpaired surrogate: use valid Unicode text"
+              .formatted(kind, name, set));
+    }
   }
 
   String plan(String member) {

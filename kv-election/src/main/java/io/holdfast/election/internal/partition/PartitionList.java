@@ -1,20 +1,14 @@
 package io.holdfast.election.internal.partition;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,29 +29,28 @@ record PartitionList(
   private static final String VERSION = "partitions/1";
   private static final int MAX_HEADER_BYTES = 256;
 
+  /** Returns this share, reserved for a member that leaves now. */
+  PartitionList reservedFrom(Instant now) {
+    return new PartitionList(
+        partitions, restartDelay, now.truncatedTo(ChronoUnit.MILLIS).plus(restartDelay));
+  }
+
   Bytes write() {
     var text = new StringBuilder(VERSION);
     text.append(' ').append(restartDelay.toMillis());
     text.append(' ').append(reservedUntil == null ? 0 : reservedUntil.toEpochMilli()).append('\n');
     new TreeSet<>(partitions).forEach(name -> text.append(LockKeys.encode(name)).append('\n'));
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new GZIPOutputStream(bytes)) {
-      out.write(text.toString().getBytes(US_ASCII));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return Bytes.wrap(bytes.toByteArray());
+    return Gzip.write(text);
   }
 
   /** Parses a list, or returns null for any other value. Ignores further fields in the header. */
   static @Nullable PartitionList read(Bytes value) {
-    try (var in = new GZIPInputStream(new ByteArrayInputStream(value.toArray()))) {
-      var lines =
-          new String(in.readNBytes(MAX_BYTES + MAX_HEADER_BYTES), US_ASCII).lines().toList();
-      String[] header = lines.isEmpty() ? new String[0] : lines.get(0).split(" ", -1);
-      if (in.read() >= 0 || header.length < 3 || !header[0].equals(VERSION)) {
-        return null;
-      }
+    var lines = Gzip.read(value, MAX_BYTES + MAX_HEADER_BYTES);
+    String[] header = lines.isEmpty() ? new String[0] : lines.get(0).split(" ", -1);
+    if (header.length < 3 || !header[0].equals(VERSION)) {
+      return null;
+    }
+    try {
       long delay = Math.max(0, Math.min(Long.parseLong(header[1]), MAX_RESTART_DELAY.toMillis()));
       long until = Long.parseLong(header[2]);
       return new PartitionList(
@@ -68,7 +61,7 @@ record PartitionList(
               .collect(Collectors.toUnmodifiableSet()),
           Duration.ofMillis(delay),
           until == 0 ? null : Instant.ofEpochMilli(until));
-    } catch (IOException | NumberFormatException foreign) {
+    } catch (NumberFormatException foreign) {
       return null;
     }
   }

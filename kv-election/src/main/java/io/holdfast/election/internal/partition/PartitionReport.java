@@ -3,12 +3,14 @@ package io.holdfast.election.internal.partition;
 import io.holdfast.election.Partitions.Owner;
 import io.holdfast.kv.Entry;
 import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +31,13 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
   /** Matches the mutexes of all partitions and planners. */
   public static final String LOCKS = "lock.*";
 
-  public static final List<String> FILTERS = List.of(PLANS, LOCKS);
+  /** Matches the tickets of their successors. */
+  public static final String TICKETS = "queue.*.*.*";
+
+  /** Matches the notes of all workers. */
+  public static final String NOTES = GroupKeys.of(Notes.GROUP).filter();
+
+  public static final List<String> FILTERS = List.of(PLANS, LOCKS, TICKETS, NOTES);
 
   /** Allows for a hand-over. */
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -37,7 +45,7 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
   /** The condition of a partition. */
   public enum State {
     OWNED,
-    /** The former owner's task has not returned, or the new owner has not acquired it yet. */
+    /** The former owner's task has not returned, or the new owner has not queued for it yet. */
     MOVING,
     /** It waits for a named worker to return. */
     RESERVED,
@@ -53,48 +61,94 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
    * One partition.
    *
    * @param assignee the member whose share has it, or empty if it is being removed
+   * @param trouble why its work does not run although it has an owner or is reserved, or null
    */
-  public record Row(String name, State state, String assignee, @Nullable Owner owner) {}
+  public record Row(
+      String name,
+      State state,
+      String assignee,
+      @Nullable Owner owner,
+      @Nullable Trouble trouble) {}
 
-  /**
-   * Reports the sets among live entries that include {@link #PLANS} and {@link #LOCKS}, by name.
-   */
+  /** Reports the sets among live entries that include those of {@link #FILTERS}, by name. */
   public static List<PartitionReport> of(String bucket, List<Entry> entries, Instant now) {
-    var plans = new TreeMap<String, List<Entry>>();
+    var bySet = new TreeMap<String, List<Entry>>();
     for (Entry entry : entries) {
-      String[] tokens = entry.key().split("\\.", -1);
-      if (tokens.length == 3 && entry.key().startsWith(PartitionKeys.PLAN_PREFIX)) {
-        String set = LockKeys.decode(tokens[1]);
-        if (PartitionKeys.isName(set)
-            && entry.key().startsWith(PartitionKeys.of(set).planPrefix())
-            && PartitionList.read(entry.value()) != null) {
-          plans.computeIfAbsent(set, name -> new ArrayList<>()).add(entry);
+      String set =
+          entry.key().startsWith(PartitionKeys.PLAN_PREFIX) ? LockKeys.name(entry.key()) : "";
+      if (PartitionKeys.isName(set) && entry.key().startsWith(PartitionKeys.of(set).planPrefix())) {
+        bySet.computeIfAbsent(set, name -> new ArrayList<>()).add(entry);
+      }
+    }
+    if (bySet.isEmpty()) {
+      return List.of();
+    }
+    var notes = new HashMap<String, List<Notes>>();
+    String notesPrefix = GroupKeys.of(Notes.GROUP).prefix();
+    for (Entry entry : entries) {
+      if (LockKeys.isLock(entry.key()) || LockKeys.isTicket(entry.key())) {
+        List<Entry> ofSet = bySet.get(LockKeys.name(entry.key()).split("/", 2)[0]);
+        if (ofSet != null) {
+          ofSet.add(entry);
+        }
+      } else if (entry.key().startsWith(notesPrefix)) {
+        Notes read = Notes.read(entry.value());
+        if (read != null) {
+          notes.computeIfAbsent(read.set(), set -> new ArrayList<>()).add(read);
         }
       }
     }
-    return plans.entrySet().stream()
-        .map(set -> of(bucket, PartitionKeys.of(set.getKey()), set.getValue(), entries, now))
-        .toList();
+    var reports = new ArrayList<PartitionReport>();
+    bySet.forEach(
+        (set, own) -> {
+          var keys = PartitionKeys.of(set);
+          var diagnosis = new Diagnosis(own, notes.getOrDefault(set, List.of()), now);
+          of(bucket, keys, own, diagnosis, now).ifPresent(reports::add);
+        });
+    return List.copyOf(reports);
   }
 
-  private static PartitionReport of(
-      String bucket, PartitionKeys keys, List<Entry> plans, List<Entry> entries, Instant now) {
+  /** Returns no report if none of the entries is a share. */
+  private static Optional<PartitionReport> of(
+      String bucket, PartitionKeys keys, List<Entry> entries, Diagnosis diagnosis, Instant now) {
     var owners = owners(keys, entries);
     var rows = new TreeMap<String, Row>();
-    owners.forEach((name, owner) -> rows.put(name, new Row(name, State.MOVING, "", owner)));
     String planner = LockKeys.of(keys.set()).lock();
     boolean hasWorker = entries.stream().anyMatch(entry -> entry.key().equals(planner));
-    for (Entry plan : plans) {
+    boolean hasShare = false;
+    for (Entry plan : entries) {
+      var share =
+          plan.key().startsWith(keys.planPrefix()) ? PartitionList.read(plan.value()) : null;
+      if (share == null) {
+        continue;
+      }
+      hasShare = true;
       String member = keys.memberOf(plan.key());
-      var share = Optional.ofNullable(PartitionList.read(plan.value())).orElseThrow();
       State vacant = vacant(share, hasWorker && plan.created().plus(GRACE).isAfter(now), now);
+      Trouble waiting = vacant == State.RESERVED && hasWorker ? diagnosis.of(member, share) : null;
       for (String name : share.partitions()) {
         Owner owner = owners.get(name);
-        State owned = owner != null && owner.member().equals(member) ? State.OWNED : State.MOVING;
-        rows.put(name, new Row(name, owner == null ? vacant : owned, member, owner));
+        rows.put(
+            name,
+            owner == null
+                ? new Row(name, vacant, member, null, waiting)
+                : owned(keys, name, member, owner, diagnosis));
       }
     }
-    return new PartitionReport(bucket, keys.set(), hasWorker, List.copyOf(rows.values()));
+    owners.forEach(
+        (name, owner) ->
+            rows.computeIfAbsent(name, key -> owned(keys, name, "", owner, diagnosis)));
+    return hasShare
+        ? Optional.of(
+            new PartitionReport(bucket, keys.set(), hasWorker, List.copyOf(rows.values())))
+        : Optional.empty();
+  }
+
+  private static Row owned(
+      PartitionKeys keys, String name, String assignee, Owner owner, Diagnosis diagnosis) {
+    boolean moving = !owner.member().equals(assignee);
+    Trouble trouble = diagnosis.of(name, owner, moving ? keys.lockPrefix() + name : null);
+    return new Row(name, moving ? State.MOVING : State.OWNED, assignee, owner, trouble);
   }
 
   private static State vacant(PartitionList share, boolean recent, Instant now) {

@@ -11,8 +11,10 @@ import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.internal.hold.HeldLock;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,12 @@ import org.slf4j.LoggerFactory;
 final class PartitionRun implements StoppableTask.Stop {
   private static final Logger log = LoggerFactory.getLogger(PartitionRun.class);
 
+  /** After this many units of patience, a call has stalled, and a long-running task works. */
+  private static final int LASTING = 3;
+
+  /** Fewer consecutive failures are not worth a write to the store. */
+  private static final int NOTABLE_FAILURES = 3;
+
   private final Tasks tasks;
   private final TaskForm form;
   private final String partition;
@@ -34,7 +42,15 @@ final class PartitionRun implements StoppableTask.Stop {
   private final InterruptibleTask execution;
   private final CampaignBackoff backoff;
 
+  private boolean waiting;
   private boolean running;
+
+  /** When the call began to wait or to run. */
+  private long sinceNanos;
+
+  private int failures;
+  private long firstFailureNanos;
+  private String error = "";
   private @Nullable Runnable afterwards;
   private Scheduler.Cancellation timer = () -> {};
   private volatile boolean overdue;
@@ -52,6 +68,10 @@ final class PartitionRun implements StoppableTask.Stop {
   }
 
   void submit() {
+    synchronized (this) {
+      waiting = true;
+      sinceNanos = scheduler.clock().nanos();
+    }
     tasks.pool.submit(call);
   }
 
@@ -80,14 +100,18 @@ final class PartitionRun implements StoppableTask.Stop {
       failed(failure);
       callAfter(backoff.end());
     } else if (form.idlePause() == null) {
+      works();
       callAfter(backoff.end());
     } else {
+      works();
       backoff.reset();
       callAfter(worked ? Duration.ZERO : form.idlePause());
     }
   }
 
   private synchronized boolean enter() {
+    waiting = false;
+    sinceNanos = scheduler.clock().nanos();
     running = afterwards == null && execution.tryEnter();
     return running;
   }
@@ -118,6 +142,44 @@ final class PartitionRun implements StoppableTask.Stop {
     }
     tasks.events.taskFailed();
     log.error("The task of '{}' failed in epoch {}", hold.name(), term.epoch(), failure);
+    count(failure.toString());
+  }
+
+  private synchronized void count(String text) {
+    error = text.substring(0, Math.min(text.length(), Notes.MAX_DETAIL_LENGTH));
+    if (failures++ == 0) {
+      firstFailureNanos = sinceNanos;
+      return;
+    }
+    long now = scheduler.clock().nanos();
+    if (now - firstFailureNanos >= tasks.patienceNanos) {
+      tasks.keepsFailing(partition, error, now);
+    }
+  }
+
+  private synchronized void works() {
+    failures = 0;
+    tasks.works(partition);
+  }
+
+  /** Returns the present trouble, if any. Called once a second. */
+  synchronized Optional<Notes.Note> note(long now) {
+    if (overdue) {
+      return note(Notes.Kind.OVERDUE, "");
+    }
+    if ((running || waiting) && now - sinceNanos >= LASTING * tasks.patienceNanos) {
+      if (form.idlePause() != null) {
+        return note(running ? Notes.Kind.SLOW : Notes.Kind.STARVED, "");
+      }
+      works();
+    }
+    return failures >= NOTABLE_FAILURES && !tasks.hasFailed(partition)
+        ? note(Notes.Kind.RETRYING, error)
+        : Optional.empty();
+  }
+
+  private Optional<Notes.Note> note(Notes.Kind kind, String detail) {
+    return Optional.of(new Notes.Note(kind, partition, detail));
   }
 
   private void logWhileStopping(@Nullable Throwable failure) {
@@ -161,6 +223,7 @@ final class PartitionRun implements StoppableTask.Stop {
   private void interruptAgain(Throwable stack) {
     if (!overdue) {
       overdue = true;
+      HeldLock.dismiss(hold);
       log.error(
           "The task of '{}' is still running {} after being interrupted; its partition cannot move"
               + " until it returns",

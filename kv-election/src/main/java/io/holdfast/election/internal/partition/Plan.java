@@ -1,7 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,13 +23,12 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     var reserved = new TreeMap<String, PartitionList>();
     shares.forEach(
         (member, share) -> {
-          Instant latest = now.truncatedTo(ChronoUnit.MILLIS).plus(share.restartDelay());
+          PartitionList latest = share.reservedFrom(now);
           Instant stored = share.reservedUntil();
           // An earlier planner's clock may have been ahead.
-          Instant until = stored == null || stored.isAfter(latest) ? latest : stored;
-          if (!members.containsKey(member) && until.isAfter(now)) {
-            reserved.put(
-                member, new PartitionList(share.partitions(), share.restartDelay(), until));
+          var kept = stored == null || stored.isAfter(latest.reservedUntil()) ? latest : share;
+          if (!members.containsKey(member) && now.isBefore(kept.reservedUntil())) {
+            reserved.put(member, kept);
           }
         });
     return reserved;
@@ -66,22 +65,50 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     return next;
   }
 
-  /** Returns even shares of all partitions that are not reserved, and the reserved shares. */
-  Map<String, PartitionList> balanced() {
+  /**
+   * Returns even shares of all partitions that are not reserved, and the reserved shares.
+   *
+   * @param notes the notes of the set's workers
+   */
+  Map<String, PartitionList> balanced(String set, Collection<Notes> notes, Detours detours) {
     var next = reserved();
     var known = partitionsOf(members);
     var partitions = new HashSet<String>();
     Set<Set<String>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
     known.values().stream().filter(distinct::add).forEach(partitions::addAll);
     next.values().forEach(share -> share.partitions().forEach(partitions::remove));
-    var assigned = Assignment.of(partitions, known, partitionsOf(shares));
-    members.forEach(
-        (id, member) ->
-            next.put(
+    var current = partitionsOf(shares);
+    var detoured = detours.place(partitions, known, current, noted(notes, Notes.Kind.FAILED));
+    detoured.values().forEach(partitions::removeAll);
+    var kept = noted(notes, Notes.Kind.KEPT);
+    var candidates = new HashMap<String, Assignment.Member>();
+    known.forEach(
+        (id, names) ->
+            candidates.put(
                 id,
-                new PartitionList(
-                    assigned.getOrDefault(id, Set.of()), member.restartDelay(), null)));
+                new Assignment.Member(
+                    names,
+                    current.getOrDefault(id, Set.of()),
+                    kept.getOrDefault(id, Set.of()),
+                    detours.countedFor(id))));
+    var assigned = Assignment.of(set, partitions, candidates);
+    members.forEach(
+        (id, member) -> {
+          var share = new HashSet<>(assigned.getOrDefault(id, Set.of()));
+          share.addAll(detoured.getOrDefault(id, Set.of()));
+          next.put(id, new PartitionList(share, member.restartDelay(), null));
+        });
     return next;
+  }
+
+  private static Map<String, Set<String>> noted(Collection<Notes> all, Notes.Kind kind) {
+    var partitions = new HashMap<String, Set<String>>();
+    for (Notes notes : all) {
+      partitions
+          .computeIfAbsent(notes.member(), id -> new HashSet<>())
+          .addAll(notes.partitions(kind));
+    }
+    return partitions;
   }
 
   private static Map<String, Set<String>> partitionsOf(Map<String, PartitionList> lists) {

@@ -7,6 +7,7 @@ import io.holdfast.kv.internal.ReopeningWatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Mirrors stored shares. Confined to a worker's mailbox. */
@@ -17,6 +18,7 @@ final class PlanWatch implements ReopeningWatch.Listener {
   private Map<String, PartitionList> shares = new HashMap<>();
   private @Nullable Bucket bucket;
   private @Nullable View view;
+  private long entryRevision;
 
   PlanWatch(WorkerContext context, String filter, Runnable onChange) {
     this.context = context;
@@ -47,6 +49,22 @@ final class PlanWatch implements ReopeningWatch.Listener {
     watch.start();
   }
 
+  /**
+   * Reserves the share of a leaving member, which must be the only one watched. The planner does
+   * the same, but there is none if all workers stop. A failure only lengthens the reservation.
+   */
+  CompletableFuture<?> reserve(String member) {
+    PartitionList share = shares.get(member);
+    if (bucket == null || share == null || share.restartDelay().isZero()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var reserved = share.reservedFrom(context.options().scheduler().clock().wallTime());
+    return bucket
+        .updateAsync(context.keys().plan(member), reserved.write(), entryRevision)
+        .handle((revision, error) -> null)
+        .toCompletableFuture();
+  }
+
   void close() {
     watch.stop();
     view = null;
@@ -60,6 +78,7 @@ final class PlanWatch implements ReopeningWatch.Listener {
 
   @Override
   public void onEntry(Entry entry) {
+    entryRevision = entry.revision();
     String member = context.keys().memberOf(entry.key());
     if (entry.isMarker()) {
       shares.remove(member);

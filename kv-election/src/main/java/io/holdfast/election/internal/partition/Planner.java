@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +25,22 @@ import org.jspecify.annotations.Nullable;
  * planner observes the group, so the traffic of a change grows with the members and not with their
  * square. Confined to a worker's mailbox.
  */
-final class Planner implements Group.Observer {
+final class Planner {
   private static final int MAX_OPERATIONS = 1000;
-  private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
 
   private final WorkerContext context;
   private final Leadership term;
   private final Map<String, PartitionList> members = new HashMap<>();
   private final Map<String, Bytes> values = new HashMap<>();
+  private final Newcomers newcomers;
+  private final Map<String, Notes> notes = new HashMap<>();
+  private final Detours detours = new Detours();
+  private final List<Observation> observations = new ArrayList<>();
   private final PlanWatch plan;
   private final Retry retry;
-  private @Nullable Observation observation;
   private Scheduler.Cancellation timer = () -> {};
-  private boolean synced;
+  private boolean membersSynced;
+  private boolean notesSynced;
   private boolean queued;
   private boolean writing;
   private boolean closed;
@@ -52,6 +57,7 @@ final class Planner implements Group.Observer {
   Planner(WorkerContext context, Leadership term) {
     this.context = context;
     this.term = term;
+    this.newcomers = new Newcomers(WorkerContext.patienceNanos(context.options()));
     this.plan = new PlanWatch(context, context.keys().plans(), this::changed);
     this.retry = context.retry("store the assignment");
   }
@@ -61,7 +67,8 @@ final class Planner implements Group.Observer {
   }
 
   void start() {
-    observation = context.group().observe(this);
+    observations.add(context.group().observe(new Mirror(this::update, () -> membersSynced = true)));
+    observations.add(context.notes().observe(new Mirror(this::note, () -> notesSynced = true)));
     plan.open();
   }
 
@@ -69,33 +76,56 @@ final class Planner implements Group.Observer {
     closed = true;
     timer.cancel();
     plan.close();
-    if (observation != null) {
-      observation.close();
+    observations.forEach(Observation::close);
+  }
+
+  /** Passes the values of a group's members to the mailbox; null stands for one that has left. */
+  private final class Mirror implements Group.Observer {
+    private final BiConsumer<String, @Nullable Bytes> onValue;
+    private final Runnable whenSynced;
+
+    Mirror(BiConsumer<String, @Nullable Bytes> onValue, Runnable whenSynced) {
+      this.onValue = onValue;
+      this.whenSynced = whenSynced;
+    }
+
+    @Override
+    public void onJoin(Group.Member member) {
+      pass(member.id(), member.value());
+    }
+
+    @Override
+    public void onUpdate(Group.Member before, Group.Member after) {
+      onJoin(after);
+    }
+
+    @Override
+    public void onLeave(Group.Member member) {
+      pass(member.id(), null);
+    }
+
+    private void pass(String id, @Nullable Bytes value) {
+      context.supervisor().guard(() -> context.run(() -> onValue.accept(id, value))).run();
+    }
+
+    @Override
+    public void onSynced() {
+      context.run(
+          () -> {
+            whenSynced.run();
+            changed();
+          });
     }
   }
 
-  @Override
-  public void onJoin(Group.Member member) {
-    context.supervisor().guard(() -> context.run(() -> update(member.id(), member.value()))).run();
-  }
-
-  @Override
-  public void onUpdate(Group.Member before, Group.Member after) {
-    onJoin(after);
-  }
-
-  @Override
-  public void onLeave(Group.Member member) {
-    context.supervisor().guard(() -> context.run(() -> update(member.id(), null))).run();
-  }
-
-  @Override
-  public void onSynced() {
-    context.run(
-        () -> {
-          synced = true;
-          changed();
-        });
+  private void note(String id, @Nullable Bytes value) {
+    Notes read = value == null ? null : Notes.read(value);
+    if (read != null && read.set().equals(context.keys().set())) {
+      notes.put(id, read);
+      changed();
+    } else if (notes.remove(id) != null) {
+      changed();
+    }
   }
 
   /** Members usually know the same partitions, so they share one parsed copy. */
@@ -113,10 +143,13 @@ final class Planner implements Group.Observer {
     if (value == null || known == null) {
       members.remove(id);
       values.remove(id);
+      PlanWatch.View view = plan.view();
+      newcomers.left(id, view == null ? null : view.shares().get(id), context.nanos());
     } else {
       members.put(id, known);
       values.put(id, value);
       lastChangeNanos = context.nanos();
+      newcomers.joined(id, lastChangeNanos, membersSynced);
       firstChangeNanos = unsettled ? firstChangeNanos : lastChangeNanos;
       unsettled = true;
     }
@@ -135,7 +168,8 @@ final class Planner implements Group.Observer {
     queued = false;
     PlanWatch.View view = plan.view();
     if (closed
-        || !synced
+        || !membersSynced
+        || !notesSynced
         || writing
         || !retry.isDue()
         || view == null
@@ -146,24 +180,32 @@ final class Planner implements Group.Observer {
     Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
     timer.cancel();
     if (wait.isZero()) {
-      unsettled = false;
-      now.nextExpiry()
-          .ifPresent(end -> timer = context.after(Duration.between(now.now(), end), this::changed));
-      write(view, now.balanced());
+      var admitted = newcomers.admit(members, view.shares(), context.nanos());
+      unsettled = admitted.size() < members.size();
+      if (unsettled) {
+        firstChangeNanos = context.nanos();
+        timer = context.after(untilSettled(), this::changed);
+      } else {
+        Stream.concat(
+                now.nextExpiry().map(end -> Duration.between(now.now(), end)).stream(),
+                newcomers.untilNextExpiry(context.nanos()).stream())
+            .min(Duration::compareTo)
+            .ifPresent(delay -> timer = context.after(delay, this::changed));
+      }
+      var among = new Plan(view.shares(), admitted, now.now());
+      write(view, among.balanced(context.keys().set(), notes.values(), detours));
     } else {
       timer = context.after(wait, this::changed);
       write(view, now.unchanged());
     }
   }
 
-  /**
-   * Waits for a pause in the changes, but for at most {@link #MAX_SETTLING} or one lease TTL in
-   * all.
-   */
+  /** Waits for a pause in the changes, but not indefinitely. */
   private Duration untilSettled() {
-    long max = Math.min(context.options().leaseTtl().toNanos(), MAX_SETTLING.toNanos());
+    long max = WorkerContext.patienceNanos(context.options());
     long now = context.nanos();
-    long left = Math.min(max / 10 * 3 - (now - lastChangeNanos), max - (now - firstChangeNanos));
+    long left =
+        Math.min(newcomers.pauseNanos() - (now - lastChangeNanos), max - (now - firstChangeNanos));
     return Duration.ofNanos(Math.max(0, left));
   }
 

@@ -44,6 +44,7 @@ record TaskSet(
   @Override
   public PartitionSet as(String name, Duration delay) {
     var unused = GroupKeys.of(keys.set()).key(name);
+    keys.checkUnicode("worker", name);
     if (delay.isNegative() || delay.compareTo(PartitionList.MAX_RESTART_DELAY) > 0) {
       throw new InvalidArgumentException(
           "restart delay must be zero to one day, got " + DurationText.of(delay));
@@ -105,7 +106,8 @@ record TaskSet(
   private PartitionWorker start(TaskForm form, int poolSize) {
     String id = member == null ? client.newId() : member;
     var tasks = new Tasks(form, poolSize, client.options(), client.events(keys));
-    var spec = new WorkerSpec(id, restartDelay, Bytes.utf8(id), partitions, tasks::work);
+    var spec =
+        new WorkerSpec(id, restartDelay, Bytes.utf8(id), partitions, tasks::work, tasks::notes);
     Worker worker = client.newWorker(keys, spec);
     worker.start();
     return worker;

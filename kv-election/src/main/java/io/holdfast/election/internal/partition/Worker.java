@@ -11,11 +11,15 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.CallerContext;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -30,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows its stored share: it campaigns for the mutex of each partition in it, and closes the
- * candidacy of each other one. Every event leads to {@link #advance}, which compares the two.
+ * candidacy of each other one. Every event leads to {@link #advance}, which compares the two. It
+ * keeps working on a partition that has left its share until a successor has queued for it.
  *
  * <p>Thread-safe: state changes only in the mailbox.
  */
@@ -41,6 +46,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     final Ownership ownership;
     final CandidacyHandle candidacy;
     @Nullable CompletableFuture<Void> released;
+
+    /** How often no successor was found since the partition left the share. */
+    int misses;
 
     Claim(Ownership ownership, CandidacyHandle candidacy) {
       this.ownership = ownership;
@@ -53,7 +61,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final WorkerSpec spec;
   private final WorkerListener events;
   private final KnownPartitions known;
-  private final Membership membership;
+  private final Membership<Set<String>> membership;
   private final PlanWatch share;
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
   private final AtomicBoolean queued = new AtomicBoolean();
@@ -61,6 +69,14 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private @Nullable CandidacyHandle planning;
   private @Nullable Planner planner;
   private @Nullable CompletableFuture<?> left;
+  private @Nullable Membership<Notes> noting;
+  private Notes notes;
+
+  /** The partitions outside the share that wait for a successor. */
+  private final Map<String, Claim> kept = new TreeMap<>();
+
+  /** When the unanswered search for successors began, if there is one. */
+  private @Nullable Long searchNanos;
 
   /** The last share that was read. It stays in force while the store is unreachable. */
   private volatile Set<String> assigned = Set.of();
@@ -74,7 +90,15 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     this.spec = spec;
     this.events = events;
     this.known = new KnownPartitions(context.keys(), spec.partitions());
-    this.membership = new Membership(context, spec.id(), spec.restartDelay(), known);
+    this.membership =
+        new Membership<>(
+            context,
+            context.group(),
+            spec.id(),
+            "join the workers",
+            known::snapshot,
+            names -> new PartitionList(names, spec.restartDelay(), null).write());
+    this.notes = new Notes(context.keys().set(), spec.id(), List.of());
     this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
 
@@ -130,10 +154,12 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (view != null) {
       assigned = view.shares().getOrDefault(id(), PartitionList.EMPTY).partitions();
     }
-    var wanted = new TreeSet<>(suspended ? Set.of() : assigned);
-    wanted.retainAll(known.snapshot());
-    releaseAllBut(wanted);
-    wanted.stream().filter(partition -> !claims.containsKey(partition)).forEach(this::claim);
+    Set<String> able = suspended ? Set.of() : known.snapshot();
+    releaseAllBut(able);
+    assigned.stream()
+        .filter(partition -> !claims.containsKey(partition) && able.contains(partition))
+        .sorted()
+        .forEach(this::claim);
   }
 
   private void claim(String partition) {
@@ -147,26 +173,111 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     claims.put(partition, new Claim(ownership, candidacy));
   }
 
-  /** A claim stays until its task has returned, so this worker never runs a partition twice. */
-  private void releaseAllBut(Set<String> wanted) {
+  /**
+   * Keeps the partitions in {@code able} that are assigned or running. A claim stays until its task
+   * has returned, so this worker never runs a partition twice.
+   */
+  private void releaseAllBut(Set<String> able) {
+    kept.clear();
     claims.forEach(
         (partition, claim) -> {
-          if (claim.released == null && !wanted.contains(partition)) {
-            claim.released = claim.candidacy.closeAsync();
-            context.when(claim.released, this::changed);
-          } else if (claim.released != null && claim.released.isDone()) {
-            claims.remove(partition);
+          if (claim.released != null) {
+            if (claim.released.isDone()) {
+              claims.remove(partition);
+            }
+          } else if (able.contains(partition) && assigned.contains(partition)) {
+            claim.misses = 0;
+          } else if (able.contains(partition) && claim.ownership.isOwned()) {
+            kept.put(partition, claim);
+          } else {
+            release(claim);
           }
         });
   }
 
+  private void release(Claim claim) {
+    if (claim.released == null) {
+      claim.released = claim.candidacy.closeAsync();
+      context.when(claim.released, this::changed);
+    }
+  }
+
+  /** One listing serves all kept partitions. If it fails, the next check repeats it. */
+  private void findSuccessors() {
+    PlanWatch.View view = share.view();
+    long now = context.nanos();
+    if (view == null
+        || kept.isEmpty()
+        || (searchNanos != null && now - searchNanos < Supervisor.REPLY_TIMEOUT.toNanos())) {
+      return;
+    }
+    searchNanos = now;
+    var tickets = view.bucket().keysAsync(PartitionReport.TICKETS).toCompletableFuture();
+    context.when(
+        tickets,
+        () -> {
+          searchNanos = null;
+          if (!tickets.isCompletedExceptionally()) {
+            releaseAwaited(Set.copyOf(LockKeys.names(tickets.join().items())));
+          }
+        });
+  }
+
+  private void releaseAwaited(Set<String> awaitedLocks) {
+    kept.forEach(
+        (partition, claim) -> {
+          if (awaitedLocks.contains(context.keys().lock(partition))) {
+            release(claim);
+          } else {
+            claim.misses++;
+          }
+        });
+  }
+
+  /**
+   * Stays in the group of notes only while there are any, so an untroubled worker costs nothing.
+   */
+  private void publishNotes() {
+    var all = new ArrayList<>(spec.notes().get());
+    kept.forEach(
+        (partition, claim) -> {
+          // The first search may precede the ticket of a healthy successor.
+          if (claim.misses > 1) {
+            all.add(new Notes.Note(Notes.Kind.KEPT, partition, ""));
+          }
+        });
+    notes = new Notes(set(), id(), all);
+    if (all.isEmpty()) {
+      var unused = withdrawNotes();
+      return;
+    }
+    if (noting == null) {
+      noting =
+          new Membership<>(
+              context,
+              context.notes(),
+              client.newId(),
+              "report the trouble",
+              () -> notes,
+              Notes::write);
+    }
+    noting.advance();
+  }
+
+  private CompletableFuture<?> withdrawNotes() {
+    Membership<Notes> ending = noting;
+    noting = null;
+    return ending == null ? CompletableFuture.completedFuture(null) : ending.leave();
+  }
+
   private void leave() {
     if (left == null) {
+      var reserved = share.reserve(id());
       share.close();
       assigned = Set.of();
       var resigned =
           planning == null ? CompletableFuture.completedFuture(null) : planning.closeAsync();
-      left = CompletableFuture.allOf(resigned, membership.leave());
+      left = CompletableFuture.allOf(reserved, resigned, membership.leave(), withdrawNotes());
       context.when(left, this::changed);
     }
     releaseAllBut(Set.of());
@@ -200,6 +311,10 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   public void check() {
     forEachCandidacy(Supervisor.Client::check);
     advance();
+    if (!closing) {
+      findSuccessors();
+      publishNotes();
+    }
   }
 
   private void forEachCandidacy(Consumer<Supervisor.Client> action) {

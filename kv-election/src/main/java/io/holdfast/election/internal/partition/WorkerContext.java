@@ -13,14 +13,24 @@ import java.util.function.Supplier;
 /**
  * What the parts of one worker share. Their state is confined to the supervisor's mailbox.
  *
+ * @param group the workers of the set
+ * @param notes the group of {@link Notes}
  * @param bucket opens the bucket, creating it if necessary
  */
 record WorkerContext(
     PartitionKeys keys,
     LocksOptions options,
     Group group,
+    Group notes,
     Supplier<CompletableFuture<Bucket>> bucket,
     Supervisor supervisor) {
+  private static final Duration MAX_PATIENCE = Duration.ofSeconds(10);
+
+  /** Returns the unit of all waiting times: one lease TTL, but at most ten seconds. */
+  static long patienceNanos(LocksOptions options) {
+    return Math.min(options.leaseTtl().toNanos(), MAX_PATIENCE.toNanos());
+  }
+
   void run(Runnable task) {
     supervisor.mailbox().run(task);
   }

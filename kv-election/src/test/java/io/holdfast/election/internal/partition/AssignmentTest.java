@@ -27,6 +27,55 @@ class AssignmentTest {
         .collect(Collectors.toMap(i -> "m" + i, i -> partitions));
   }
 
+  private static Map<String, Set<String>> assign(
+      Set<String> all, Map<String, Set<String>> known, Map<String, Set<String>> current) {
+    return assign("tenants", all, known, current);
+  }
+
+  private static Map<String, Set<String>> assign(
+      String set,
+      Set<String> all,
+      Map<String, Set<String>> known,
+      Map<String, Set<String>> current) {
+    var members = new HashMap<String, Assignment.Member>();
+    known.forEach(
+        (id, names) ->
+            members.put(
+                id, new Assignment.Member(names, current.getOrDefault(id, Set.of()), Set.of(), 0)));
+    return Assignment.of(set, all, members);
+  }
+
+  @Test
+  void shouldSpreadPartitionsWithSimilarNamesOverMembersThatJoinInTurn() {
+    var all = new HashSet<String>();
+    for (String kind : List.of("export-", "notify-", "refresh-")) {
+      IntStream.range(0, 100).forEach(i -> all.add(kind + i));
+    }
+    for (int set = 0; set < 50; set++) {
+      Map<String, Set<String>> shares = Map.of();
+      for (int members = 1; members <= 3; members++) {
+        shares = assign("set-" + set, all, allKnow(all, members), shares);
+      }
+
+      for (Set<String> share : shares.values()) {
+        assertEquals(
+            33, (int) share.stream().filter(name -> name.startsWith("export-")).count(), 15);
+      }
+    }
+  }
+
+  @Test
+  void shouldSpreadManySmallSetsOverMembersWithStableNames() {
+    var one = partitions(1);
+    var counts = new HashMap<String, Integer>();
+    for (int set = 0; set < 300; set++) {
+      assign("set-" + set, one, allKnow(one, 3), Map.of())
+          .forEach((member, share) -> counts.merge(member, share.size(), Integer::sum));
+    }
+
+    counts.values().forEach(count -> assertEquals(100, count, 30, counts::toString));
+  }
+
   private static int kept(Map<String, Set<String>> before, Map<String, Set<String>> after) {
     return after.entrySet().stream()
         .mapToInt(
@@ -64,9 +113,9 @@ class AssignmentTest {
   @Test
   void shouldMoveOnlyAQuarterOfThePartitionsWhenAFourthMemberJoins() {
     var all = partitions(64);
-    var three = Assignment.of(all, allKnow(all, 3), Map.of());
+    var three = assign(all, allKnow(all, 3), Map.of());
 
-    var four = Assignment.of(all, allKnow(all, 4), three);
+    var four = assign(all, allKnow(all, 4), three);
 
     assertEquals(48, kept(three, four));
     assertEquals(16, four.get("m3").size());
@@ -80,7 +129,7 @@ class AssignmentTest {
       var known = allKnow(all, random.nextInt(1, 9));
       var before = randomShares(random, random.nextInt(60), random.nextInt(1, 9));
 
-      var after = Assignment.of(all, known, before);
+      var after = assign(all, known, before);
 
       assertEachAssignedOnce(known, after, "seed " + seed);
       var sizes = after.values().stream().mapToInt(Set::size).summaryStatistics();
@@ -111,7 +160,7 @@ class AssignmentTest {
             "m" + i, all.stream().filter(p -> random.nextBoolean()).collect(Collectors.toSet()));
       }
 
-      var shares = Assignment.of(all, known, randomShares(random, all.size(), 5));
+      var shares = assign(all, known, randomShares(random, all.size(), 5));
 
       assertEachAssignedOnce(known, shares, "seed " + seed);
       assertEquals(
@@ -119,7 +168,7 @@ class AssignmentTest {
               new ArrayList<>(all), List.copyOf(known.values()), new int[known.size()]),
           shares.values().stream().mapToInt(share -> share.size() * share.size()).sum(),
           "seed " + seed);
-      assertEquals(shares, Assignment.of(all, known, shares), "seed " + seed);
+      assertEquals(shares, assign(all, known, shares), "seed " + seed);
     }
   }
 
@@ -143,7 +192,7 @@ class AssignmentTest {
   void shouldAssignAPartitionOnceIfTwoMembersPreviouslyOwnedIt() {
     var all = partitions(4);
 
-    var shares = Assignment.of(all, allKnow(all, 2), Map.of("m0", all, "m1", all));
+    var shares = assign(all, allKnow(all, 2), Map.of("m0", all, "m1", all));
 
     assertEachAssignedOnce(allKnow(all, 2), shares, "");
   }

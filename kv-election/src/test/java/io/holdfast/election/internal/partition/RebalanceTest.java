@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.partition.PartitionReport.State;
+import io.holdfast.election.internal.partition.Trouble.Cause;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -17,14 +20,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Workers with the default lease TTL, on virtual time. */
 @Tag("G50")
@@ -99,8 +107,133 @@ class RebalanceTest {
   }
 
   private PartitionReport report() {
-    var entries = get(bucket().entriesAsync(PartitionReport.PLANS, PartitionReport.LOCKS)).items();
+    var entries =
+        get(bucket().entriesAsync(PartitionReport.FILTERS.toArray(String[]::new))).items();
     return PartitionReport.of(Partitions.BUCKET, entries, world.time().clock().wallTime()).get(0);
+  }
+
+  private Map<String, Cause> troubles() {
+    return report().partitions().stream()
+        .filter(row -> row.trouble() != null)
+        .collect(Collectors.toMap(PartitionReport.Row::name, row -> row.trouble().cause()));
+  }
+
+  /** Starts a worker with a repeated task, and records each term's first call as a start. */
+  private PartitionWorker repeat(Predicate<String> fails) {
+    var process = world.client("process-" + ++processes);
+    var options = LocksOptions.on(process.scheduler()).random(random.split());
+    var terms = new HashSet<FencingToken>();
+    return Partitions.on(process.store(), options)
+        .of(SET, tenants(13))
+        .repeat(
+            Duration.ofSeconds(5),
+            (tenant, hold) -> {
+              if (terms.add(hold.token())) {
+                starts.add(tenant);
+              }
+              if (fails.test(tenant)) {
+                throw new Planted();
+              }
+              return false;
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 7, 8, 9, 10, 13})
+  void shouldKeepEveryPartitionRunningBesideAWorkerInACrashLoop(int periodSeconds) {
+    startThree(Duration.ZERO);
+
+    for (int i = 0; i < 10; i++) {
+      var doomed = start("doomed-" + i);
+      pass(Duration.ofSeconds(2));
+      kill(doomed);
+      pass(Duration.ofSeconds(periodSeconds - 2));
+      assertEquals(64, workers.stream().mapToInt(worker -> worker.working.size()).sum());
+    }
+    pass(TTL.multipliedBy(2));
+
+    assertEquals(List.of(21, 21, 22), shares());
+    assertEquals(64, report().in(State.OWNED).size());
+    assertTrue(starts.size() < 16, "fewer moves than one share: " + starts);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 8, 11})
+  void shouldStopFeedingAWorkerThatCrashesAfterTakingItsShare(int periodSeconds) {
+    startThree(Duration.ZERO);
+
+    for (int i = 0; i < 15; i++) {
+      var doomed = start("doomed-" + i);
+      pass(Duration.ofSeconds(5));
+      kill(doomed);
+      pass(Duration.ofSeconds(periodSeconds - 5));
+    }
+    assertEquals(64, workers.stream().mapToInt(worker -> worker.working.size()).sum());
+
+    start("repaired");
+    pass(Duration.ofMinutes(5));
+    assertEquals(List.of(16, 16, 16, 16), shares());
+  }
+
+  @Test
+  void shouldTakeEveryPartitionFromABrokenWorkerAndTryItAgainLater() {
+    var broken = new AtomicBoolean(true);
+    var healthy = List.of(repeat(tenant -> false), repeat(tenant -> false));
+    pass(TTL);
+    starts.clear();
+
+    var third = repeat(tenant -> broken.get());
+    pass(Duration.ofSeconds(25));
+    assertEquals(13, healthy.stream().mapToInt(worker -> worker.owned().size()).sum());
+    broken.set(false);
+    pass(Duration.ofMinutes(4));
+    assertEquals(8, starts.size(), "only its own share has moved, there and back");
+    assertEquals(Map.of(), troubles());
+
+    pass(Duration.ofMinutes(2));
+    assertEquals(4, third.owned().size());
+    assertEquals(List.of(), get(bucket().keysAsync(PartitionReport.NOTES)).items());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 5})
+  void shouldReportAPartitionThatFailsEverywhereAndMoveNoOther(int count) {
+    String poison = "tenant é.7";
+    for (int i = 0; i < count; i++) {
+      repeat(poison::equals);
+    }
+    pass(TTL);
+    starts.clear();
+    pass(TTL);
+
+    int reported = 0;
+    for (int i = 0; i < 100; i++) {
+      reported += troubles().equals(Map.of(poison, Cause.FAILING)) ? 1 : 0;
+      pass(Duration.ofSeconds(7));
+    }
+
+    assertTrue(reported >= 95, "reported " + reported + " times");
+    assertEquals(count == 1 ? Set.of() : Set.of(poison), Set.copyOf(starts));
+    assertTrue(starts.size() < 12, starts::toString);
+  }
+
+  @Test
+  void shouldCountTheRestartDelayFromTheStopOfTheLastWorkers() {
+    Duration delay = Duration.ofSeconds(60);
+    startThree(delay);
+    workers.forEach(worker -> worker.worker.closeAsync().isDone());
+    workers.clear();
+    pass(Duration.ofSeconds(40));
+    assertEquals(64, report().in(State.RESERVED).size());
+
+    start("a", delay, TENANTS);
+    start("b", delay, TENANTS);
+    pass(TTL);
+    assertEquals(Set.copyOf(report().in(State.RESERVED)), troubles().keySet());
+    assertEquals(Set.of(Cause.STALLED), Set.copyOf(troubles().values()));
+    pass(TTL.plus(SECOND));
+
+    assertEquals(List.of(32, 32), shares());
   }
 
   @Test
@@ -165,6 +298,7 @@ class RebalanceTest {
     assertEquals(List.of(31, 32), shares());
     assertEquals(Set.of(stuck), slow.worker.owned());
     assertEquals(List.of(stuck), report().in(State.MOVING));
+    assertEquals(Map.of(stuck, Cause.STUCK), troubles());
     assertFalse(closed.isDone());
 
     pass(Duration.ofMinutes(1).plus(SECOND));

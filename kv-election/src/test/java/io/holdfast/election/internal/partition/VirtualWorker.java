@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +29,9 @@ public final class VirtualWorker {
   /** How long a task takes to return from a planned move. */
   public Function<String, Duration> stopTime = partition -> Duration.ofMillis(100);
 
+  /** Whether it notes each task that is stopping, as if it were overdue. Old workers do not. */
+  public boolean notesStops;
+
   private final BiConsumer<String, Leadership> onStart;
 
   public VirtualWorker(
@@ -43,8 +47,15 @@ public final class VirtualWorker {
     this.worker =
         client.newWorker(
             PartitionKeys.of(SET),
-            new WorkerSpec(id, restartDelay, Bytes.EMPTY, partitions, Task::new));
+            new WorkerSpec(id, restartDelay, Bytes.EMPTY, partitions, Task::new, this::notes));
     worker.start();
+  }
+
+  private List<Notes.Note> notes() {
+    return working.entrySet().stream()
+        .filter(task -> notesStops && !task.getValue().isLeader())
+        .map(task -> new Notes.Note(Notes.Kind.OVERDUE, task.getKey(), ""))
+        .toList();
   }
 
   private final class Task implements TermHandler {

@@ -62,6 +62,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private boolean lossPublished;
   private volatile @Nullable LossRecord loss;
   private volatile boolean keptOnClose;
+  private volatile boolean dismissed;
 
   private HeldLock(
       HoldRegistry registry,
@@ -199,7 +200,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public boolean held() {
-    return phase.held();
+    return !dismissed && phase.held();
   }
 
   @Override
@@ -377,6 +378,13 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   public static void keepOnClose(Hold hold) {
     if (hold instanceof HeldLock own) {
       own.keptOnClose = true;
+    }
+  }
+
+  /** Makes {@link #held} false for work that must end. The lock stays taken until its release. */
+  public static void dismiss(Hold hold) {
+    if (hold instanceof HeldLock own) {
+      own.dismissed = true;
     }
   }
 

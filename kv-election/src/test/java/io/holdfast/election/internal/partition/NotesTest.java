@@ -1,0 +1,44 @@
+package io.holdfast.election.internal.partition;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.election.internal.partition.Notes.Kind;
+import io.holdfast.election.internal.partition.Notes.Note;
+import io.holdfast.kv.Bytes;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class NotesTest {
+  @Test
+  void shouldKeepAnyTextInNamesAndErrors() {
+    var notes = new Notes("a.b", "pod 1\n", List.of(new Note(Kind.FAILED, "ü =41", "x\ny z")));
+
+    assertEquals(notes, Notes.read(notes.write()));
+  }
+
+  @Test
+  void shouldFitTheFailuresOfTheLargestSetInOneMessage() {
+    var all =
+        Stream.generate(() -> new Note(Kind.FAILED, UUID.randomUUID().toString(), "€".repeat(500)))
+            .limit(14_000)
+            .toList();
+
+    Bytes stored = new Notes("s", "m", all).write();
+
+    assertTrue(stored.length() < PartitionList.MAX_BYTES);
+    assertEquals(14_000, Notes.read(stored).all().size());
+  }
+
+  @Test
+  void shouldSkipWhatALaterReleaseMayAdd() {
+    var read = Notes.read(Gzip.write("notes/1 s m more\nNEW p \nKEPT q  more\nKEPT\n"));
+
+    assertEquals(new Notes("s", "m", List.of(new Note(Kind.KEPT, "q", ""))), read);
+    assertNull(Notes.read(Gzip.write("notes/2 s m\n")));
+    assertNull(Notes.read(Bytes.utf8("notes/1 s m\n")));
+  }
+}

@@ -103,6 +103,7 @@ def start(directory, cleanup, client_jar, embedded_jar, embedded):
     database = Postgres(cleanup, reserve_port(cleanup))
     for file in SCHEMA:
         database.sql(Path(file).read_text())
+    database.sql("INSERT INTO tenant SELECT 't' || i FROM generate_series(0, 5) i")
     common = ["--server.port=0", f"--holdfast.lease-ttl={LEASE_SECONDS}s", f"--server.tomcat.basedir={directory}",
               f"--spring.datasource.url={database.url}"]
     instances, nodes = [], []
@@ -133,6 +134,13 @@ def exercise(instances, nodes, url, database, pool):
     def ticks():
         return [tick for each in instances for tick in each.printed(r"invoicing (\S+Z)")]
 
+    def relay(ids, tenants):
+        """Fills the outbox, and checks that each of its messages is sent once."""
+        database.sql("INSERT INTO outbox VALUES " + ", ".join(f"({i}, 't{i % tenants}')" for i in ids))
+        until("the outbox", lambda: int(database.sql("SELECT COUNT(*) FROM outbox")) == 0)
+        sent = [int(i) for each in instances for i in each.printed(r"sending message (\d+)")]
+        assert sorted(i for i in sent if i in ids) == list(ids), f"sent {sorted(sent)}"
+
     def terms(instance):
         return set(instance.printed(r"expiring carts in term (\S+)\n"))
 
@@ -148,6 +156,8 @@ def exercise(instances, nodes, url, database, pool):
     receipts = list(pool.map(Process.add_item, instances * 10))
     change_discount(5, instances)
     until("scheduled work", lambda: ticks() and terms(leader()))
+    relay(range(60), 6)
+    database.sql("INSERT INTO tenant VALUES ('t6')")
     assert any(name.startswith("holdfast.lock") for name in instances[0].call("/actuator/metrics")["names"])
 
     # Each holder has read the row when it loses the lock, and must not commit.
@@ -205,6 +215,7 @@ def exercise(instances, nodes, url, database, pool):
     change_discount(7, survivors)
     until("scheduled work on a survivor", lambda: len(ticks()) >= before + 2 and leader() is not victim)
     await_health(survivors)
+    relay(range(60, 130), 7)
     assert len(ticks()) == len(set(ticks())), f"a tick ran twice: {sorted(ticks())}"
     all_terms = [term for each in instances for term in terms(each)]
     assert len(all_terms) == len(set(all_terms)), "two instances worked in one term"
@@ -215,7 +226,7 @@ def exercise(instances, nodes, url, database, pool):
     until("health to show the lost quorum", lambda: last.health("holdfast") == "DOWN")
     assert last.health("liveness") == "UP"
     print(f"killed {victim.log.stem} and the node in {node.log.stem}: the row is {row} after {len(counts)} successful requests,"
-          f" {len(ticks())} ticks once each, {len(all_terms)} terms, 2 config changes followed")
+          f" {len(ticks())} ticks once each, {len(all_terms)} terms, 2 config changes followed, 130 messages sent once each")
 
 
 def main(client_jar, embedded_jar, embedded):

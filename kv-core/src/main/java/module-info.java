@@ -21,7 +21,8 @@ module io.holdfast.kv {
       io.holdfast.node,
       io.holdfast.raft,
       io.holdfast.schedule,
-      io.holdfast.shedlock;
+      io.holdfast.shedlock,
+      io.holdfast.spring;
   exports io.holdfast.kv.internal.backup to
       io.holdfast.net,
       io.holdfast.node,

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -219,6 +220,23 @@ public final class LocksOptions {
     return values.application;
   }
 
+  /**
+   * Lets a framework surround each run of a job and each call of a partition's repeated task.
+   *
+   * @param wrapper called on the task's thread
+   * @return the updated options
+   */
+  @Internal
+  public LocksOptions taskWrapper(UnaryOperator<Callable<Boolean>> wrapper) {
+    return with(copy -> copy.taskWrapper = wrapper);
+  }
+
+  /** {@return what surrounds each run of a job and each call of a repeated task} */
+  @Internal
+  public UnaryOperator<Callable<Boolean>> taskWrapper() {
+    return values.taskWrapper;
+  }
+
   /** {@return the number of replicas on a NATS server, or empty for the default} */
   public OptionalInt replicas() {
     return values.replicas == 0 ? OptionalInt.empty() : OptionalInt.of(values.replicas);
@@ -293,6 +311,7 @@ public final class LocksOptions {
 
     Purpose purpose = Purpose.LOCK;
     String application = "";
+    UnaryOperator<Callable<Boolean>> taskWrapper = UnaryOperator.identity();
 
     Values() {
       owner = "pid-" + ProcessHandle.current().pid();
@@ -311,6 +330,7 @@ public final class LocksOptions {
       replicas = other.replicas;
       purpose = other.purpose;
       application = other.application;
+      taskWrapper = other.taskWrapper;
     }
   }
 }

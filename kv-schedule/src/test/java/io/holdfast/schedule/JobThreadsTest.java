@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -127,7 +128,10 @@ class JobThreadsTest {
     try (var log = new LogText()) {
       var held = new RunAuthority.Basis(() -> true, HoldState.Held::new);
       stubborn.set(
-          job.spec().starter().start(time, RUN, new RunAuthority("job", RUN.token(), held)));
+          job.spec()
+              .starter()
+              .start(
+                  time, RUN, new RunAuthority("job", RUN.token(), held, UnaryOperator.identity())));
       time.run();
 
       assertEquals(1, log.lines("Job 'report' is still running"), log.all());

@@ -21,7 +21,7 @@ public final class CurrentToken {
    * @throws IllegalStateException if this thread is not running such a method
    */
   public static FencingToken get() {
-    return CurrentCall.require().token();
+    return CurrentCall.require().token;
   }
 
   /**
@@ -46,11 +46,6 @@ public final class CurrentToken {
    */
   public static <T extends @Nullable Object> T with(FencingToken token, Callable<T> task)
       throws Exception {
-    var scope = CurrentCall.bind(new Call(CurrentCall.get(), token));
-    try {
-      return task.call();
-    } finally {
-      scope.close();
-    }
+    return CurrentCall.with(new Call(CurrentCall.get(), token), task::call);
   }
 }

@@ -19,7 +19,7 @@ public final class ReactiveLocks {
 
   /** {@return the token of the innermost annotated method or job} */
   public static Mono<FencingToken> token() {
-    return ContextCalls.require().map(Call::token);
+    return ContextCalls.require().map(call -> call.token);
   }
 
   /** {@return the hold of the innermost {@link DistributedLock} method} */

@@ -24,8 +24,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
-import org.slf4j.helpers.BasicMDCAdapter;
-import org.slf4j.spi.MDCAdapter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -172,26 +170,20 @@ class AnnotationOptionsTest {
   }
 
   @Test
-  void shouldPutTheInnermostLockAndItsTokenInTheLoggingMdc() throws Exception {
-    // The tests' logger discards the MDC, and SLF4J has no public way to replace it.
-    var install = MDC.class.getDeclaredMethod("setMDCAdapter", MDCAdapter.class);
-    install.setAccessible(true);
-    MDCAdapter original = MDC.getMDCAdapter();
-    install.invoke(null, new BasicMDCAdapter());
-    try {
-      service.item(
-          3,
-          () -> {
-            assertEquals("item:4", service.item(4, () -> MDC.get("holdfast.lock")));
-            assertEquals("item:3", MDC.get("holdfast.lock"));
-            assertEquals(CurrentToken.get().toString(), MDC.get("holdfast.token"));
-            return 1;
-          });
-      assertNull(MDC.get("holdfast.lock"));
-      assertNull(MDC.get("holdfast.token"));
-    } finally {
-      install.invoke(null, original);
-    }
+  void shouldPutTheInnermostLockAndItsTokenInTheLoggingMdc() throws Throwable {
+    RealMdc.during(
+        () -> {
+          service.item(
+              3,
+              () -> {
+                assertEquals("item:4", service.item(4, () -> MDC.get("holdfast.lock")));
+                assertEquals("item:3", MDC.get("holdfast.lock"));
+                assertEquals(CurrentToken.get().toString(), MDC.get("holdfast.token"));
+                return 1;
+              });
+          assertNull(MDC.get("holdfast.lock"));
+          assertNull(MDC.get("holdfast.token"));
+        });
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.election.internal;
 
+import io.holdfast.kv.internal.MdcScope;
 import io.holdfast.locks.Hold;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,10 @@ public final class PartitionHold {
   }
 
   /** Runs a task on this thread. */
+  @SuppressWarnings("try")
   public static <T> T call(Hold hold, Callable<T> task) throws Exception {
     CURRENT.set(hold);
-    try {
+    try (var logged = new MdcScope("partition", hold.name(), hold.token())) {
       return task.call();
     } finally {
       CURRENT.remove();

@@ -12,12 +12,19 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
+import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.method.MethodConfiguration;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
+import io.holdfast.spring.internal.task.JobsLifecycle;
+import io.holdfast.spring.internal.task.PartitionedMethods;
+import io.holdfast.spring.internal.task.PartitionsLifecycle;
+import io.holdfast.spring.internal.task.TaskObservations;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -28,6 +35,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Provides the store and the recipes. Each backs off if the application defines its own bean. */
 @AutoConfiguration
@@ -52,14 +60,21 @@ public class HoldfastAutoConfiguration {
   }
 
   @Bean
-  Defaults holdfastDefaults(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters) {
+  Defaults holdfastDefaults(
+      HoldfastProperties properties,
+      ObjectProvider<MeterRegistry> meters,
+      ObjectProvider<ObservationRegistry> observations) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
+    // Looked up on first use, because its handlers may depend on a recipe.
+    var registry =
+        SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP));
     var options =
         LocksOptions.on(scheduler)
             .owner(properties.ownerOrDefault())
-            .leaseTtl(properties.leaseTtl());
-    MeterRegistry registry = meters.getIfUnique();
-    return new Defaults(scheduler, registry == null ? options : options.meters(registry));
+            .leaseTtl(properties.leaseTtl())
+            .taskWrapper(new TaskObservations(registry));
+    MeterRegistry metered = meters.getIfUnique();
+    return new Defaults(scheduler, metered == null ? options : options.meters(metered));
   }
 
   @Bean
@@ -123,6 +138,16 @@ public class HoldfastAutoConfiguration {
   PartitionsLifecycle holdfastPartitionsLifecycle(
       ConfigurableApplicationContext context, HoldfastProperties properties) {
     return new PartitionsLifecycle(context, properties.shutdownTimeout());
+  }
+
+  @Bean
+  PartitionedMethods holdfastPartitionedMethods(
+      ConfigurableListableBeanFactory beans,
+      AnnotatedMethods methods,
+      Defaults defaults,
+      HoldfastProperties properties) {
+    return new PartitionedMethods(
+        beans, methods, defaults.scheduler(), properties.shutdownTimeout());
   }
 
   /** Lazy, because a standard NATS server cannot run jobs. */

@@ -13,6 +13,7 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -35,8 +36,8 @@ class IntegrationsConfiguration {
   static class Actuator {
     @Bean
     HoldfastEndpoint holdfastEndpoint(
-        ActiveHolds holds, ApplicationLeader leader, ApplicationContext context) {
-      return new HoldfastEndpoint(holds, leader, context);
+        ActiveHolds holds, ApplicationLeader leader, ConfigurableListableBeanFactory beans) {
+      return new HoldfastEndpoint(holds, leader, beans);
     }
   }
 

@@ -79,7 +79,9 @@ record TaskSet(
   public PartitionWorker repeat(Duration idlePause, RepeatedTask task) {
     Objects.requireNonNull(task);
     checkDuration("idle pause", idlePause);
-    TaskForm.Call call = (partition, hold, stop) -> task.run(partition, hold);
+    var wrapper = client.options().taskWrapper();
+    TaskForm.Call call =
+        (partition, hold, stop) -> wrapper.apply(() -> task.run(partition, hold)).call();
     return start(new TaskForm(call, idlePause, false, grace), maxCalls);
   }
 

@@ -1,11 +1,14 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.internal.MdcScope;
 import io.holdfast.locks.HoldState;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.Work;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ public final class RunAuthority {
 
   private final String job;
   private final FencingToken token;
+  private final UnaryOperator<Callable<Boolean>> wrapper;
   private volatile Basis basis;
 
   /**
@@ -27,7 +31,9 @@ public final class RunAuthority {
    *
    * @param job the job's bucket and name
    */
-  public RunAuthority(String job, FencingToken token, Basis basis) {
+  public RunAuthority(
+      String job, FencingToken token, Basis basis, UnaryOperator<Callable<Boolean>> wrapper) {
+    this.wrapper = wrapper;
     this.job = job;
     this.token = token;
     this.basis = basis;
@@ -39,10 +45,16 @@ public final class RunAuthority {
   }
 
   /** Performs the run on this thread. */
+  @SuppressWarnings("try")
   public void perform(Work work, Run run) throws Exception {
     CURRENT.set(this);
-    try {
-      work.run(run);
+    Callable<Boolean> task =
+        () -> {
+          work.run(run);
+          return true;
+        };
+    try (var logged = new MdcScope("job", name(), token)) {
+      wrapper.apply(task).call();
     } finally {
       CURRENT.remove();
     }
@@ -57,6 +69,11 @@ public final class RunAuthority {
 
   public String job() {
     return job;
+  }
+
+  /** Returns the job's name without its bucket. */
+  public String name() {
+    return job.substring(job.indexOf('/') + 1);
   }
 
   public FencingToken token() {

@@ -19,9 +19,11 @@ import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.schedule.internal.runner.JobListener.Result;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ final class JobRunner {
 
   private JobSpec job;
   private final String owner;
+  private final UnaryOperator<Callable<Boolean>> taskWrapper;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
   private final RunSlots slots;
@@ -106,6 +109,7 @@ final class JobRunner {
     this.slots = slots;
     this.job = job;
     this.owner = options.owner();
+    this.taskWrapper = options.taskWrapper();
     this.scheduler = options.scheduler();
     this.mailbox = mailbox;
     this.events = events;
@@ -443,7 +447,8 @@ final class JobRunner {
     skippedEarly = 0;
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
     var authority =
-        new RunAuthority(now.bucket().name() + "/" + job.name(), run.token(), now.basis());
+        new RunAuthority(
+            now.bucket().name() + "/" + job.name(), run.token(), now.basis(), taskWrapper);
     var work = new ActiveRun(job, run, authority, scheduler, mailbox, this::limitExceeded);
     running = work;
     pollAtNextTick(scheduler.clock().wallTime());

@@ -3,6 +3,7 @@ package io.holdfast.samples.orders;
 import io.holdfast.spring.DistributedLock;
 import jakarta.persistence.EntityManager;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -32,6 +33,14 @@ class Orders {
     System.out.println("adding item " + (cart.items + 1) + " for " + workMillis + " ms");
     Thread.sleep(workMillis);
     return new Receipt(++cart.items);
+  }
+
+  @DeleteMapping("/orders/{id}/items")
+  @DistributedLock(name = "order:#{#id}", fenced = true)
+  @Transactional
+  void removeItem(@PathVariable long id) {
+    Cart cart = findOrCreate(id);
+    cart.items = Math.max(0, cart.items - 1);
   }
 
   private Cart findOrCreate(long id) {

@@ -35,6 +35,6 @@ public class CommitAgainstLossTest {
   @Actor
   public void lose(ZZ_Result result) {
     fixture.held = false;
-    result.r2 = fixture.grant.reachedCommit();
+    result.r2 = fixture.grant.reachedCommit;
   }
 }

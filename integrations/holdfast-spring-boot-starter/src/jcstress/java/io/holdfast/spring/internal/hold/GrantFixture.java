@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.hold;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.HoldState;
 import io.holdfast.schedule.internal.model.RunAuthority;
+import java.util.function.UnaryOperator;
 
 /** A grant whose loss a test controls. */
 final class GrantFixture {
@@ -13,5 +14,6 @@ final class GrantFixture {
           new RunAuthority(
               "job",
               new FencingToken(1, 1),
-              new RunAuthority.Basis(() -> held, HoldState.Held::new)));
+              new RunAuthority.Basis(() -> held, HoldState.Held::new),
+              UnaryOperator.identity()));
 }

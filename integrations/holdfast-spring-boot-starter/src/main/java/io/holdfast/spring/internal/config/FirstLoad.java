@@ -80,10 +80,9 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
           "Cannot import holdfast:%s: %s."
               .formatted(
                   imported.bucket, view.problem().orElse("the store did not answer in time")),
-          "Check the store and the bucket. To start without them, set"
-              + " holdfast.config.local-copy-dir or import optional:holdfast:"
-              + imported.bucket
-              + ".");
+          ("Check the store, or create the bucket with 'holdfast kv add %1$s --history 20'. To start"
+                  + " without it, set holdfast.config.local-copy-dir or import optional:holdfast:%1$s.")
+              .formatted(imported.bucket));
     }
   }
 }

@@ -1,27 +1,33 @@
 package io.holdfast.spring.internal.health;
 
 import io.holdfast.election.Leadership;
+import io.holdfast.election.PartitionWorker;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.internal.method.ActiveHolds;
 import io.holdfast.spring.internal.method.ApplicationLeader;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import org.springframework.beans.factory.ListableBeanFactory;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
-/** Shows this instance's annotated holds and leadership, and its application's jobs. */
+/** Shows this instance's annotated holds, leadership and partitions, and its application's jobs. */
 @Endpoint(id = "holdfast")
 public final class HoldfastEndpoint {
   private final ActiveHolds holds;
   private final ApplicationLeader leader;
-  private final ListableBeanFactory beans;
+  private final ConfigurableListableBeanFactory beans;
 
-  public HoldfastEndpoint(ActiveHolds holds, ApplicationLeader leader, ListableBeanFactory beans) {
+  public HoldfastEndpoint(
+      ActiveHolds holds, ApplicationLeader leader, ConfigurableListableBeanFactory beans) {
     this.holds = holds;
     this.leader = leader;
     this.beans = beans;
@@ -39,21 +45,40 @@ public final class HoldfastEndpoint {
     status.put("leader", term.isPresent());
     term.ifPresent(held -> status.put("epoch", held.epoch().toString()));
     try {
+      status.put("partitions", partitions());
       status.put("jobs", jobs());
-    } catch (HoldfastException e) {
+    } catch (HoldfastException | UnsupportedOperationException e) {
       status.put("error", String.valueOf(e.getMessage()));
     }
     return status;
   }
 
+  private Map<String, Set<String>> partitions() {
+    var owned = new TreeMap<String, Set<String>>();
+    for (Partitions client : created(Partitions.class)) {
+      for (PartitionWorker worker : client.workers()) {
+        owned.computeIfAbsent(worker.set(), set -> new TreeSet<>()).addAll(worker.owned());
+      }
+    }
+    return owned;
+  }
+
   private Map<String, Object> jobs() throws InterruptedException {
     var jobs = new TreeMap<String, Object>();
-    if (beans.getBeanNamesForType(Job.class).length > 0) {
-      for (var job : beans.getBean(Jobs.class).statuses()) {
+    for (Jobs client : created(Jobs.class)) {
+      for (var job : client.statuses()) {
         String last = job.runs().isEmpty() ? "NONE" : job.runs().get(0).outcome().name();
         jobs.put(job.job(), Map.of("paused", job.paused(), "lastRun", last));
       }
     }
     return jobs;
+  }
+
+  /** Returns the beans that exist, because a lazy one may be impossible to create. */
+  private <T> List<T> created(Class<T> type) {
+    return Stream.of(beans.getBeanNamesForType(type, false, false))
+        .filter(beans::containsSingleton)
+        .map(name -> beans.getBean(name, type))
+        .toList();
   }
 }

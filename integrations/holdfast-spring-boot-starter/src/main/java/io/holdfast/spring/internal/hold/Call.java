@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.hold;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
@@ -12,6 +13,8 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,13 +26,16 @@ import org.slf4j.LoggerFactory;
 public final class Call {
   private static final Logger log = LoggerFactory.getLogger(Call.class);
 
+  public final FencingToken token;
+  public final boolean fenced;
+
+  /** The queue of the concurrent calls that are nested in this one. */
+  final Turns turns = new Turns();
+
   private final @Nullable Call outer;
-  private final FencingToken token;
   private final @Nullable Grant grant;
   private final @Nullable Method method;
-  private final boolean fenced;
   private final List<GuardedTransaction> callers;
-  private final Turns turns = new Turns();
   private volatile @Nullable GuardedTransaction transaction;
   private volatile boolean abandoned;
   private volatile CompletableFuture<Void> workEnded = CompletableFuture.completedFuture(null);
@@ -46,7 +52,7 @@ public final class Call {
       boolean fenced,
       List<GuardedTransaction> callers) {
     this.outer = outer;
-    this.token = grant.token();
+    this.token = grant.token;
     this.grant = grant;
     this.method = method;
     this.fenced = fenced;
@@ -66,20 +72,17 @@ public final class Call {
 
   /** Returns a call and those around it that have a grant, innermost first. */
   public static List<Call> chain(@Nullable Call innermost) {
-    var calls = new ArrayList<Call>();
-    for (Call call = innermost; call != null; call = call.outer) {
-      if (call.grant != null) {
-        calls.add(call);
-      }
-    }
-    return calls;
+    return outwards(innermost).filter(Call::hasGrant).toList();
+  }
+
+  private static Stream<Call> outwards(@Nullable Call innermost) {
+    return Stream.iterate(innermost, Objects::nonNull, call -> call.outer);
   }
 
   /** Returns the innermost call that holds a lock, or one that includes it. */
   public static @Nullable Call holding(@Nullable Call innermost, Grant.Key key) {
     for (Call call : chain(innermost)) {
-      Grant.Key held = call.grant().key();
-      if (key.equals(held) || key.stronger().equals(held)) {
+      if (key.equals(call.grant().key) || key.stronger().equals(call.grant().key)) {
         return call;
       }
     }
@@ -97,10 +100,9 @@ public final class Call {
 
   /** Returns the innermost hold. A term and a job have none. */
   public Hold requireHold() {
-    for (Call call = this; call != null; call = call.outer) {
-      Hold hold = call.hold();
-      if (hold != null) {
-        return hold;
+    for (Call call : chain(this)) {
+      if (call.grant().hold != null) {
+        return call.grant().hold;
       }
     }
     throw new IllegalStateException(
@@ -111,25 +113,12 @@ public final class Call {
     return grant != null;
   }
 
-  public FencingToken token() {
-    return token;
-  }
-
   public Grant grant() {
     return Objects.requireNonNull(grant);
   }
 
   @Nullable Hold hold() {
-    return grant == null ? null : grant.hold();
-  }
-
-  public boolean isFenced() {
-    return fenced;
-  }
-
-  /** Returns the queue of the concurrent calls that are nested in this one. */
-  Turns turns() {
-    return turns;
+    return grant == null ? null : grant.hold;
   }
 
   /** Records the transaction in which the method runs, and returns whether that is its own. */
@@ -153,18 +142,18 @@ public final class Call {
     return abandoned;
   }
 
-  /** Throws if the lock was lost while the method ran, unless the fence protected its commit. */
-  public void checkAfterReturn() {
+  /** Returns the loss to report for a method that has returned, unless the fence protected it. */
+  public @Nullable LockLostException lossAfterSuccess() {
     if (!grant().isLost() || (fenced && hasOwnTransaction())) {
-      return;
+      return null;
     }
     if (callers.isEmpty() || hasOwnTransaction()) {
-      throw grant().lost(Outcome.COMMITTED);
+      return grant().lost(Outcome.COMMITTED);
     }
     // The caller's transaction cannot commit now, but the work may have written outside it.
     boolean stage =
         method != null && CompletionStage.class.isAssignableFrom(method.getReturnType());
-    throw grant().lost(stage || transaction == null ? Outcome.UNKNOWN : Outcome.NOT_COMMITTED);
+    return grant().lost(stage || transaction == null ? Outcome.UNKNOWN : Outcome.NOT_COMMITTED);
   }
 
   /**
@@ -175,28 +164,15 @@ public final class Call {
     var result = new CompletableFuture<@Nullable Object>();
     var ended = new CompletableFuture<Void>();
     workEnded = ended;
-    var unused =
-        work.handle((value, error) -> grant().whenCertain())
-            .thenCompose(certain -> certain)
-            .thenCompose(certain -> work)
-            .whenComplete(
-                (value, error) -> {
-                  ended.complete(null);
-                  Throwable failure =
-                      error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
-                  // A rejected release is retried until the lease ends, and does not undo the work.
-                  var unusedExit =
-                      grant()
-                          .exitAsync()
-                          .whenComplete(
-                              (released, rejection) -> {
-                                if (failure == null) {
-                                  result.complete(value);
-                                } else {
-                                  result.completeExceptionally(failure);
-                                }
-                              });
-                });
+    var certain = work.handle((value, error) -> grant().whenCertain()).thenCompose(each -> each);
+    BiConsumer<@Nullable Object, @Nullable Throwable> exit =
+        (value, error) -> {
+          ended.complete(null);
+          Throwable failure = error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
+          // A rejected release is retried until the lease ends, and does not undo the work.
+          Futures.whenDone(grant().exitAsync(), () -> Futures.settle(result, value, failure));
+        };
+    var unused = certain.thenCompose(known -> work).whenComplete(exit);
     return result;
   }
 
@@ -205,29 +181,22 @@ public final class Call {
     return workEnded;
   }
 
-  /** Cancels work when its lock is lost. Work that may have committed reports its own result. */
-  public void cancelOnLoss(CompletionStage<?> work) {
+  /** Calls {@link #exitAfter}, and cancels the work at a loss, unless it may have committed. */
+  public CompletableFuture<@Nullable Object> exitAfterOrCancel(CompletionStage<?> work) {
     Hold hold = hold();
     if (hold != null) {
-      hold.onLost(
-          reason -> {
-            try {
-              if (!grant().reachedCommit()) {
-                work.toCompletableFuture().cancel(true);
-              }
-            } catch (UnsupportedOperationException notCancellable) {
-              log.debug("The work of a lost lock cannot be cancelled", notCancellable);
-            }
-          });
+      hold.onLost(reason -> cancel(work));
     }
+    return exitAfter(work);
   }
 
-  private @Nullable Throwable lossAfterSuccess() {
+  private void cancel(CompletionStage<?> work) {
     try {
-      checkAfterReturn();
-      return null;
-    } catch (LockLostException lost) {
-      return lost;
+      if (!grant().reachedCommit) {
+        work.toCompletableFuture().cancel(true);
+      }
+    } catch (UnsupportedOperationException notCancellable) {
+      log.debug("The work of a lost lock cannot be cancelled", notCancellable);
     }
   }
 
@@ -235,7 +204,7 @@ public final class Call {
     if (!grant().isLost() || thrown instanceof LockLostException) {
       return thrown;
     }
-    boolean rolledBack = grant().guardsTransaction() && !grant().reachedCommit();
+    boolean rolledBack = grant().guardsTransaction && !grant().reachedCommit;
     var lost = grant().lost(rolledBack ? Outcome.NOT_COMMITTED : Outcome.UNKNOWN);
     if (!(thrown instanceof CancellationException)) {
       lost.addSuppressed(thrown);

@@ -1,28 +1,19 @@
 package io.holdfast.spring.internal.hold;
 
 import io.holdfast.election.internal.PartitionHold;
+import io.holdfast.kv.internal.MdcScope;
 import io.holdfast.locks.Hold;
 import io.holdfast.schedule.internal.model.RunAuthority;
 import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.MDC;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 
-/** Binds a call to a thread and to its MDC. Confined to that thread. */
-public final class CurrentCall implements AutoCloseable {
-  private static final String MDC_LOCK = "holdfast.lock";
-  private static final String MDC_TOKEN = "holdfast.token";
+/** Binds a call to a thread and to its MDC. */
+public final class CurrentCall {
   private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
 
-  private final @Nullable Call replaced = CURRENT.get();
-  private final @Nullable String loggedLock = MDC.get(MDC_LOCK);
-  private final @Nullable String loggedToken = MDC.get(MDC_TOKEN);
-  private final boolean logs;
-
-  private CurrentCall(boolean logs) {
-    this.logs = logs;
-  }
+  private CurrentCall() {}
 
   /** Returns the innermost call on this thread. A job's run and a partition's task count as one. */
   public static @Nullable Call get() {
@@ -48,46 +39,28 @@ public final class CurrentCall implements AutoCloseable {
     return call;
   }
 
-  public static CurrentCall bind(Call call) {
+  /** Work that can throw what a method throws. */
+  public interface Work<T extends @Nullable Object, X extends Throwable> {
+    T run() throws X;
+  }
+
+  /** Does work with a call bound to this thread. */
+  @SuppressWarnings("try")
+  public static <T extends @Nullable Object, X extends Throwable> T with(Call call, Work<T, X> work)
+      throws X {
+    Call replaced = CURRENT.get();
     Hold hold = call.hold();
-    var binding = new CurrentCall(hold != null);
     CURRENT.set(call);
-    if (hold != null) {
-      log(hold.name(), call.token().toString());
-    }
-    return binding;
-  }
-
-  /** Continues an invocation with the call bound to this thread. */
-  public static @Nullable Object proceed(Call call, MethodInvocation invocation) throws Throwable {
-    CurrentCall binding = bind(call);
-    try {
-      // Aspects find the invocation through a thread-local, which another thread lacks.
-      return ExposeInvocationInterceptor.INSTANCE.invoke(invocation);
+    try (var logged = hold == null ? null : new MdcScope("lock", hold.name(), call.token)) {
+      return work.run();
     } finally {
-      binding.close();
-    }
-  }
-
-  @Override
-  public void close() {
-    if (logs) {
-      log(loggedLock, loggedToken);
-    }
-    if (replaced == null) {
-      CURRENT.remove();
-    } else {
       CURRENT.set(replaced);
     }
   }
 
-  private static void log(@Nullable String lock, @Nullable String token) {
-    if (lock == null || token == null) {
-      MDC.remove(MDC_LOCK);
-      MDC.remove(MDC_TOKEN);
-    } else {
-      MDC.put(MDC_LOCK, lock);
-      MDC.put(MDC_TOKEN, token);
-    }
+  /** Continues an invocation with the call bound to this thread. */
+  public static @Nullable Object proceed(Call call, MethodInvocation invocation) throws Throwable {
+    // Aspects find the invocation through a thread-local, which another thread lacks.
+    return with(call, () -> ExposeInvocationInterceptor.INSTANCE.invoke(invocation));
   }
 }

@@ -11,14 +11,13 @@ import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.schedule.internal.model.RunAuthority;
+import io.holdfast.schedule.internal.model.RunAuthority.Basis;
 import io.holdfast.spring.DistributedLock.Mode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +32,7 @@ public final class Grant {
   /** A leader's methods share one row, and so also wait for each other. */
   private static final Duration LEADER_FENCE_WAIT = Duration.ofSeconds(30);
 
+  private static final String ELECTION = "holdfast.election:";
   private static final Map<Hold, Grant> OWNED = new ConcurrentHashMap<>();
 
   /** Identifies a lock that nested calls can share. */
@@ -47,38 +47,31 @@ public final class Grant {
     }
   }
 
-  private final FenceRows rows;
-  private final FencingToken token;
-  private final BooleanSupplier held;
-  private final Supplier<HoldState> state;
-  private final Duration fenceWait;
-  private final @Nullable Hold hold;
-  private final @Nullable Key key;
+  public final FenceRows rows;
+  public final FencingToken token;
+
+  /** Whether a transaction depends on this grant, and how far one has come. */
+  volatile boolean guardsTransaction;
+
+  volatile boolean reachedCommit;
+  volatile boolean committedWrites;
+  final @Nullable Hold hold;
+  final @Nullable Key key;
+  private final Basis basis;
   private final AtomicInteger users = new AtomicInteger(1);
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
-  private volatile boolean guardsTransaction;
-  private volatile boolean reachedCommit;
-  private volatile boolean committedWrites;
 
   private Grant(
-      FenceRows rows,
-      FencingToken token,
-      BooleanSupplier held,
-      Supplier<HoldState> state,
-      Duration fenceWait,
-      @Nullable Hold hold,
-      @Nullable Key key) {
+      FenceRows rows, FencingToken token, Basis basis, @Nullable Hold hold, @Nullable Key key) {
     this.rows = rows;
     this.token = token;
-    this.held = held;
-    this.state = state;
-    this.fenceWait = fenceWait;
+    this.basis = basis;
     this.hold = hold;
     this.key = key;
   }
 
   private Grant(Hold hold, @Nullable Key key) {
-    this(FenceRows.of(hold), hold.token(), hold::held, hold::state, FENCE_WAIT, hold, key);
+    this(FenceRows.of(hold), hold.token(), new Basis(hold::held, hold::state), hold, key);
   }
 
   /** Takes over an annotation's hold. */
@@ -95,47 +88,30 @@ public final class Grant {
   }
 
   public static Grant of(Leadership term) {
-    String name = "holdfast.election:" + term.election();
+    String name = ELECTION + term.election();
     FenceRows rows =
         term instanceof MutexLeadership
             ? FenceRows.of(name, MutexLeadership.holdOf(term), Elections.BUCKET)
             : new FenceRows(name, Elections.BUCKET, true);
-    return new Grant(
-        rows, term.epoch(), term::isExclusive, term::state, LEADER_FENCE_WAIT, null, null);
+    return new Grant(rows, term.epoch(), new Basis(term::isExclusive, term::state), null, null);
   }
 
   /** A job's name includes its bucket. */
   static Grant of(RunAuthority run) {
     var rows = new FenceRows("holdfast.job:" + run.job(), run.job().split("/", 2)[0], true);
-    return new Grant(rows, run.token(), run::held, run::state, FENCE_WAIT, null, null);
+    return new Grant(rows, run.token(), new Basis(run::held, run::state), null, null);
   }
 
   public String name() {
     return rows.name();
   }
 
-  public FenceRows rows() {
-    return rows;
-  }
-
-  public FencingToken token() {
-    return token;
-  }
-
   public Duration fenceWait() {
-    return fenceWait;
-  }
-
-  public @Nullable Hold hold() {
-    return hold;
-  }
-
-  @Nullable Key key() {
-    return key;
+    return hold == null && name().startsWith(ELECTION) ? LEADER_FENCE_WAIT : FENCE_WAIT;
   }
 
   public boolean held() {
-    return held.getAsBoolean();
+    return basis.held().getAsBoolean();
   }
 
   /** After a long step of the wall clock, only a renewal can tell. The wait ends with the lease. */
@@ -145,7 +121,7 @@ public final class Grant {
 
   /** Counts a hold in doubt as lost, but not one that its holder released. */
   boolean isLost() {
-    return !held() && !(state.get() instanceof HoldState.Released);
+    return !held() && !(basis.state().get() instanceof HoldState.Released);
   }
 
   /** Throws unless work may start or commit. */
@@ -158,27 +134,8 @@ public final class Grant {
   LockLostException lost(Outcome outcome) {
     // A term or a run commits all the time, but a lock stands for one piece of work.
     boolean partly = outcome == Outcome.NOT_COMMITTED && key != null && committedWrites;
-    return new LockLostException(name(), token, state.get(), partly ? Outcome.UNKNOWN : outcome);
-  }
-
-  void markCommittedWrites() {
-    committedWrites = true;
-  }
-
-  void markTransaction() {
-    guardsTransaction = true;
-  }
-
-  boolean guardsTransaction() {
-    return guardsTransaction;
-  }
-
-  void markCommit() {
-    reachedCommit = true;
-  }
-
-  boolean reachedCommit() {
-    return reachedCommit;
+    return new LockLostException(
+        name(), token, basis.state().get(), partly ? Outcome.UNKNOWN : outcome);
   }
 
   /** Adds a user, unless the last one has exited. */
@@ -190,6 +147,11 @@ public final class Grant {
   public CompletableFuture<?> exitAsync() {
     Hold last = leave();
     return last == null ? CompletableFuture.completedFuture(null) : last.releaseAsync();
+  }
+
+  /** Removes a user, without waiting for the release. */
+  public void exitInBackground() {
+    var unused = exitAsync();
   }
 
   /** Removes a user. If that releases the lock, waits a bounded time for the release. */

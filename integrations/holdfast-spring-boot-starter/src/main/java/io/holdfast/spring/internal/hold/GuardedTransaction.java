@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedTransaction {
   private record Row(Object database, FenceRows rows, FencingToken token) {}
 
-  private final OpenTransactions owner;
-  private final List<?> connections;
+  public final OpenTransactions owner;
+
+  /** The resources that Spring has bound while this transaction is not suspended. */
+  public final List<?> connections;
+
   private final Set<Grant> grants = new LinkedHashSet<>();
   private final Map<Grant.Key, Grant> kept = new HashMap<>();
   private final Set<Row> fenced = new HashSet<>();
@@ -30,15 +33,6 @@ public final class GuardedTransaction {
   GuardedTransaction(OpenTransactions owner, List<?> connections) {
     this.owner = owner;
     this.connections = connections;
-  }
-
-  public OpenTransactions owner() {
-    return owner;
-  }
-
-  /** Returns the resources that Spring has bound while this transaction is not suspended. */
-  public List<?> connections() {
-    return connections;
   }
 
   public synchronized boolean hasGrants() {
@@ -51,7 +45,7 @@ public final class GuardedTransaction {
       return false;
     }
     grants.add(grant);
-    grant.markTransaction();
+    grant.guardsTransaction = true;
     return true;
   }
 
@@ -67,9 +61,8 @@ public final class GuardedTransaction {
     if (!join(grant)) {
       return false;
     }
-    Grant.Key key = grant.key();
-    if (key != null) {
-      kept.put(key, grant);
+    if (grant.key != null) {
+      kept.put(grant.key, grant);
     }
     return true;
   }
@@ -83,15 +76,14 @@ public final class GuardedTransaction {
    * already locks the fence's row with the same token: that one protects both.
    */
   public boolean needsFence(Object database, Grant grant) {
-    Grant.Key key = grant.key();
-    if (key != null && !key.isExclusive()) {
+    if (grant.key != null && !grant.key.isExclusive()) {
       throw new IllegalStateException(
           "cannot fence '%s': concurrent holders would reject each other; use a mutex or a write lock"
               .formatted(grant.name()));
     }
     join(grant);
     grant.check();
-    var row = new Row(database, grant.rows(), grant.token());
+    var row = new Row(database, grant.rows, grant.token);
     return owner.list().stream().noneMatch(other -> other != this && other.locks(row));
   }
 
@@ -101,7 +93,7 @@ public final class GuardedTransaction {
 
   /** Records that the fence's row is locked. The wait for it may have outlasted the grant. */
   public synchronized void fenced(Object database, Grant grant) {
-    fenced.add(new Row(database, grant.rows(), grant.token()));
+    fenced.add(new Row(database, grant.rows, grant.token));
     grant.check();
   }
 
@@ -126,13 +118,13 @@ public final class GuardedTransaction {
   public synchronized void beginCommit() {
     // Marking first means that a concurrent loss either sees the mark or fails the check.
     committing = true;
-    grants.forEach(Grant::markCommit);
+    grants.forEach(grant -> grant.reachedCommit = true);
     grants.forEach(Grant::check);
   }
 
   /** Records a commit that was not read-only, so that a later loss does not deny it. */
   public synchronized void committedWrites() {
-    grants.forEach(Grant::markCommittedWrites);
+    grants.forEach(grant -> grant.committedWrites = true);
   }
 
   public synchronized boolean hasEnded() {
@@ -145,7 +137,7 @@ public final class GuardedTransaction {
 
   /** Ends the transaction, and returns the grants to exit. Later calls return none. */
   public List<Grant> end() {
-    owner.remove(this);
+    owner.list().remove(this);
     synchronized (this) {
       List<Grant> used = ended ? List.of() : new ArrayList<>(grants);
       ended = true;

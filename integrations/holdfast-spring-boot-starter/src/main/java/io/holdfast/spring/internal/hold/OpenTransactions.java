@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * has suspended. Thread-safe.
  */
 public final class OpenTransactions {
+  /** The queue of the concurrent calls in these transactions. */
+  final Turns turns = new Turns();
+
   private final List<GuardedTransaction> open = new CopyOnWriteArrayList<>();
-  private final Turns turns = new Turns();
 
   public GuardedTransaction begin(List<?> connections) {
     var transaction = new GuardedTransaction(this, connections);
@@ -18,17 +20,8 @@ public final class OpenTransactions {
     return transaction;
   }
 
-  void remove(GuardedTransaction transaction) {
-    open.remove(transaction);
-  }
-
   public List<GuardedTransaction> list() {
     return open;
-  }
-
-  /** Returns the queue of the concurrent calls in these transactions. */
-  Turns turns() {
-    return turns;
   }
 
   /** Enters the grant that an enclosing call or an open transaction has for a lock, if any. */

@@ -3,8 +3,10 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.LeadershipEvent;
+import io.holdfast.spring.Partitioned;
 import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.store.SetupException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -27,10 +29,11 @@ import org.springframework.util.ReflectionUtils;
  * Checks the annotated methods of all beans at start-up, because a proxy silently ignores those
  * that it cannot intercept.
  */
-final class AnnotatedMethods implements SmartInitializingSingleton {
+public final class AnnotatedMethods implements SmartInitializingSingleton {
   private final ConfigurableListableBeanFactory beans;
   private final LockInterceptor locks;
   private final List<Map.Entry<Class<?>, Method>> fenced = new ArrayList<>();
+  private final List<Map.Entry<String, Method>> partitioned = new ArrayList<>();
   private boolean usesLeadership;
 
   AnnotatedMethods(ConfigurableListableBeanFactory beans, LockInterceptor locks) {
@@ -43,13 +46,18 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     return usesLeadership;
   }
 
+  /** Returns the {@link Partitioned} methods with the names of their beans. */
+  public List<Map.Entry<String, Method>> partitioned() {
+    return partitioned;
+  }
+
   @Override
   public void afterSingletonsInstantiated() {
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
       if (type != null && !type.getName().startsWith("org.springframework.")) {
         Class<?> bean = ClassUtils.getUserClass(type);
-        methodsOf(bean).forEach(method -> inspect(bean, method));
+        methodsOf(bean).forEach(method -> inspect(name, bean, method));
       }
     }
     if (!fenced.isEmpty()) {
@@ -71,10 +79,9 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     }
   }
 
-  private void inspect(Class<?> bean, Method method) {
-    if (AnnotatedElementUtils.hasAnnotation(method, DistributedLock.class)) {
-      requireInterceptable(method);
-      Class<?> result = method.getReturnType();
+  private void inspect(String name, Class<?> bean, Method method) {
+    Class<?> result = method.getReturnType();
+    if (intercepts(method, DistributedLock.class)) {
       if (KotlinDetector.isSuspendingFunction(method)
           || (!CompletionStage.class.isAssignableFrom(result)
               && !Libraries.isMono(result)
@@ -83,24 +90,23 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
             "@DistributedLock cannot protect the reactive method " + method + ".",
             "Return a Mono or a CompletableFuture.");
       }
-      if (locks.prepare(method).annotation().fenced()) {
-        fenced.add(Map.entry(bean, method));
-      }
+      locks.prepare(method);
     }
-    if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
-      requireInterceptable(method);
-      if (method.getReturnType() != void.class && !Libraries.isMono(method.getReturnType())) {
+    if (intercepts(method, LeaderOnly.class)) {
+      if (result != void.class && !Libraries.isMono(result)) {
         throw new SetupException(
             "The @LeaderOnly method " + method + " has no result on a follower.",
             "Make it void, or return a Mono.");
       }
-      if (InsideAdvice.isFencedForLeader(method)) {
-        fenced.add(Map.entry(bean, method));
-      }
       usesLeadership = true;
     }
-    EventListener listener =
-        AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+    if (intercepts(method, Partitioned.class)) {
+      partitioned.add(Map.entry(name, method));
+    }
+    if (InsideAdvice.isFenced(method)) {
+      fenced.add(Map.entry(bean, method));
+    }
+    var listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
       usesLeadership |=
           Stream.concat(Stream.of(listener.classes()), Stream.of(method.getParameterTypes()))
@@ -108,7 +114,11 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     }
   }
 
-  private static void requireInterceptable(Method method) {
+  /** Returns whether a method has an annotation, and fails if a proxy would then ignore it. */
+  private static boolean intercepts(Method method, Class<? extends Annotation> type) {
+    if (!AnnotatedElementUtils.hasAnnotation(method, type)) {
+      return false;
+    }
     var annotations = MergedAnnotations.from(method);
     if (annotations.isPresent("jakarta.annotation.PostConstruct")
         || annotations.isPresent("jakarta.annotation.PreDestroy")) {
@@ -121,5 +131,6 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
           "Spring cannot intercept " + method + ", so it would run unprotected.",
           "Remove private, static or final, and call it from another bean.");
     }
+    return true;
   }
 }

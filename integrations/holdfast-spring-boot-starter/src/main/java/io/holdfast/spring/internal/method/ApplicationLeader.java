@@ -6,6 +6,7 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.LeadershipEvent;
 import io.holdfast.spring.internal.hold.Call;
@@ -17,6 +18,7 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +53,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   private final AtomicBoolean idle = new AtomicBoolean();
 
   private volatile @Nullable Candidacy candidacy;
+  private volatile @Nullable Term current;
 
   ApplicationLeader(
       Elections elections,
@@ -63,8 +66,6 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     this.context = context;
   }
 
-  private volatile @Nullable Term current;
-
   /** Returns the current term, or empty on a follower. */
   public Optional<Leadership> term() {
     return Optional.ofNullable(current).map(Term::leadership);
@@ -75,21 +76,14 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
       startCandidacy();
     }
     Method method = InsideAdvice.methodOf(invocation);
-    boolean isFenced = fenced.computeIfAbsent(method, InsideAdvice::isFencedForLeader);
+    boolean isFenced =
+        fenced.computeIfAbsent(method, key -> InsideAdvice.isFenced(key, LeaderOnly.class));
     if (Libraries.isMono(method.getReturnType())) {
-      return MonoCall.ifGranted(
-          new MonoCall.Target(invocation, method, isFenced, properties.leaseTtl()), this::enter);
+      var target = new MonoCall.Target(invocation, method, isFenced, properties.leaseTtl());
+      return MonoCall.ifGranted(target, this::enter);
     }
     Grant grant = enter(CurrentCall.get());
-    if (grant == null) {
-      return null;
-    }
-    try {
-      return InsideAdvice.run(
-          grant, method, isFenced, call -> CurrentCall.proceed(call, invocation));
-    } finally {
-      grant.exit();
-    }
+    return InsideAdvice.run(grant, method, isFenced, call -> CurrentCall.proceed(call, invocation));
   }
 
   /** Enters the current term, or returns null if the call is to be skipped. */
@@ -114,10 +108,8 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   }
 
   private void startCandidacy() {
-    String name = properties.leader().election();
-    if (name == null) {
-      name = context.getEnvironment().getProperty("spring.application.name", "");
-    }
+    String application = context.getEnvironment().getProperty("spring.application.name", "");
+    String name = Objects.requireNonNullElse(properties.leader().election(), application);
     if (name.isEmpty()) {
       throw new SetupException(
           "Leadership needs an election that no other application uses.",
@@ -171,7 +163,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     if (ending == null) {
       done.run();
     } else {
-      var unused = ending.closeAsync().whenComplete((closed, failure) -> done.run());
+      Futures.whenDone(ending.closeAsync(), done);
     }
   }
 

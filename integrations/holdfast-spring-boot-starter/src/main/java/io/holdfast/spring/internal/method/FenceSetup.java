@@ -12,7 +12,6 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.jta.JtaTransactionManager;
-import org.springframework.util.ClassUtils;
 
 /** Checks at start-up that fenced methods have what the fence needs. */
 final class FenceSetup {
@@ -20,10 +19,10 @@ final class FenceSetup {
 
   /** Takes each fenced method with the class of its bean. */
   static void check(List<Map.Entry<Class<?>, Method>> fenced, ListableBeanFactory beans) {
-    boolean reactive =
-        fenced.stream().anyMatch(use -> Libraries.isMono(use.getValue().getReturnType()));
-    boolean blocking =
-        fenced.stream().anyMatch(use -> !Libraries.isMono(use.getValue().getReturnType()));
+    long monos =
+        fenced.stream().filter(use -> Libraries.isMono(use.getValue().getReturnType())).count();
+    boolean reactive = monos > 0;
+    boolean blocking = monos < fenced.size();
     if (blocking && !Libraries.JDBC) {
       throw new SetupException(
           "A fenced blocking method needs a JDBC transaction.",
@@ -37,17 +36,11 @@ final class FenceSetup {
     fenced.forEach(use -> requireTransaction(use.getKey(), use.getValue()));
     if (blocking) {
       rejectJta(beans);
-      JdbcFenceSetup.check(beans).ifPresent(FenceSetup::reject);
+      JdbcFenceSetup.check(beans);
     }
     if (reactive) {
-      R2dbcFenceSetup.check(beans).ifPresent(FenceSetup::reject);
+      R2dbcFenceSetup.check(beans);
     }
-  }
-
-  private static void reject(JdbcFenceSetup.MissingTable table) {
-    throw new SetupException(
-        "The fence cannot read the table holdfast_fence: " + table.problem(),
-        "Create it in a migration: " + table.create());
   }
 
   /** Fails unless the method declares a transaction that can write the fence's row. */
@@ -66,11 +59,8 @@ final class FenceSetup {
 
   /** JTA binds no connection before its first use, so the fence cannot tell which to take. */
   private static void rejectJta(ListableBeanFactory beans) {
-    if (ClassUtils.isPresent(
-            "jakarta.transaction.UserTransaction", FenceSetup.class.getClassLoader())
-        && beans.getBeanNamesForType(JtaTransactionManager.class).length > 0
-        && beans.getBeanNamesForType(JtaTransactionManager.class).length
-            == beans.getBeanNamesForType(PlatformTransactionManager.class).length) {
+    int jta = Libraries.JTA ? beans.getBeanNamesForType(JtaTransactionManager.class).length : 0;
+    if (jta > 0 && jta == beans.getBeanNamesForType(PlatformTransactionManager.class).length) {
       throw new SetupException(
           "fenced = true does not work in JTA transactions.",
           "Remove it, and call FenceTable.admit with a connection of the transaction and CurrentToken.get().");

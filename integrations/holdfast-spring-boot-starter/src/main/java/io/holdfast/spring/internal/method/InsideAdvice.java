@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.method;
 
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
+import io.holdfast.spring.Partitioned;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.CurrentCall;
 import io.holdfast.spring.internal.hold.Grant;
@@ -12,6 +13,7 @@ import io.holdfast.spring.internal.transaction.JdbcConnections;
 import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
 import io.holdfast.spring.internal.transaction.LateTransaction;
 import io.holdfast.spring.internal.transaction.ThreadTransaction;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
@@ -19,25 +21,29 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs directly around an annotated method: inside its transaction, and once for each retry. */
 final class InsideAdvice implements MethodInterceptor {
+  static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(DistributedLock.class, LeaderOnly.class, Partitioned.class);
+
   static Method methodOf(MethodInvocation invocation) {
     return AopUtils.getMostSpecificMethod(
         invocation.getMethod(),
         AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis())));
   }
 
-  static boolean isFenced(Method method) {
-    var lock = AnnotatedElementUtils.findMergedAnnotation(method, DistributedLock.class);
-    return (lock != null && lock.fenced()) || isFencedForLeader(method);
+  /** Returns whether the method has an annotation of this type that asks for the fence. */
+  static boolean isFenced(Method method, Class<? extends Annotation> type) {
+    var annotation = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(type);
+    return annotation.isPresent() && annotation.getBoolean("fenced");
   }
 
-  static boolean isFencedForLeader(Method method) {
-    var leader = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-    return leader != null && leader.fenced();
+  static boolean isFenced(Method method) {
+    return ANNOTATIONS.stream().anyMatch(type -> isFenced(method, type));
   }
 
   /** The part of a blocking call that follows the grant. */
@@ -50,15 +56,21 @@ final class InsideAdvice implements MethodInterceptor {
   }
 
   /**
-   * Runs a blocking call, and keeps its grant until the transactions that it can join have ended.
+   * Runs a blocking call and exits its grant, which stays held until the transactions that the call
+   * can join have ended. Skips the call if there is no grant.
    */
   @SuppressWarnings("try")
-  static @Nullable Object run(Grant grant, Method method, boolean fenced, Body body)
+  static @Nullable Object run(@Nullable Grant grant, Method method, boolean fenced, Body body)
       throws Throwable {
+    if (grant == null) {
+      return null;
+    }
     try (var late = Libraries.JDBC ? LateTransaction.begin() : null) {
       List<GuardedTransaction> callers = joinable();
       callers.forEach(transaction -> transaction.keep(grant));
       return body.run(new Call(CurrentCall.get(), grant, method, fenced, callers));
+    } finally {
+      grant.exit();
     }
   }
 
@@ -68,13 +80,13 @@ final class InsideAdvice implements MethodInterceptor {
     List<Call> calls = Call.of(method, CurrentCall.get());
     if (calls.isEmpty() && isFenced(method)) {
       throw new IllegalStateException(
-          "cannot fence " + method + ": other advice moved it off the thread of its lock");
+          "cannot fence " + method + ": it is not on the thread of its lock or partition");
     }
     for (Call call : calls) {
       call.grant().check();
       if (!Libraries.isMono(method.getReturnType())) {
         enterTransaction(call);
-      } else if (call.isFenced() && !TransactionAdvice.covers(invocation)) {
+      } else if (call.fenced && !TransactionAdvice.covers(invocation)) {
         throw new IllegalStateException(
             "cannot fence "
                 + method
@@ -94,7 +106,7 @@ final class InsideAdvice implements MethodInterceptor {
     boolean scoped =
         !transactions.isEmpty() && TransactionSynchronizationManager.isActualTransactionActive();
     call.runsIn(scoped ? transactions.get(0) : null);
-    if (call.isFenced()) {
+    if (call.fenced) {
       JdbcTransactionFence.admit(call.grant(), call);
     }
   }

@@ -20,9 +20,10 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.ExpressionException;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.Assert;
 
 /** A checked {@link DistributedLock} annotation. Immutable. */
-record LockDeclaration(
+public record LockDeclaration(
     DistributedLock annotation,
     LockName name,
     Duration timeout,
@@ -54,47 +55,44 @@ record LockDeclaration(
 
   private static Duration duration(String text, ConfigurableBeanFactory beans) {
     Duration time = DurationStyle.detectAndParse(beans.resolveEmbeddedValue(text));
-    require(!time.isNegative(), "the duration " + text + " is negative");
+    Assert.isTrue(!time.isNegative(), "the duration " + text + " is negative");
     return time;
   }
 
   private void check(Method method) {
-    require(
+    Assert.isTrue(
         mode() == Mode.PERMIT ? annotation.permits() > 0 : annotation.permits() == 0,
         "mode = PERMIT and a positive number of permits go together");
-    require(
+    Assert.isTrue(
         mode() == Mode.MUTEX || (atLeast == null && atMost == null),
         "atLeast and atMost need mode = MUTEX");
-    require(
+    Assert.isTrue(
         !skips() || method.getReturnType() == void.class,
         "a skipped call has no result, so the method must be void");
     Class<?> result = method.getReturnType();
-    boolean hasOwnThread =
-        AnnotatedElementUtils.hasAnnotation(method, Async.class)
-            || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+    boolean hasOwnThread = hasOwnThread(method);
     if (annotation.async()) {
-      require(
+      Assert.isTrue(
           result == CompletionStage.class
               || result == CompletableFuture.class
               || Libraries.isMono(result),
           "async needs a method that returns a CompletionStage or CompletableFuture");
-      require(!hasOwnThread, "async would move an @Async method off its executor");
+      Assert.isTrue(!hasOwnThread, "async would move an @Async method off its executor");
     }
     if (annotation.fenced()) {
-      require(
+      Assert.isTrue(
           mode() == Mode.MUTEX || mode() == Mode.WRITE,
           "fenced needs mode = MUTEX or WRITE, because concurrent holders would reject each other");
-      require(
+      Assert.isTrue(
           hasOwnThread || !CompletionStage.class.isAssignableFrom(result),
           "the method's transaction would end before its stage does; instead of fenced, pass"
               + " CurrentToken.hold() to CurrentTransaction.fence in the stage's own transaction");
     }
   }
 
-  private static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new IllegalArgumentException(problem);
-    }
+  public static boolean hasOwnThread(Method method) {
+    return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
   }
 
   Mode mode() {

@@ -1,7 +1,8 @@
 package io.holdfast.spring.internal.method;
 
-import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Futures;
+import io.holdfast.locks.LockLostException;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.CurrentCall;
@@ -22,9 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +54,11 @@ final class LockInterceptor implements MethodInterceptor {
     Method method = InsideAdvice.methodOf(invocation);
     LockDeclaration declared = prepare(method);
     boolean fenced = declared.annotation().fenced();
+    Duration timeout = declared.timeout();
     var key = new Grant.Key(declared.mode(), declared.name().evaluate(invocation, beans));
     if (Libraries.isMono(method.getReturnType())) {
       var target = new MonoCall.Target(invocation, method, fenced, leaseTtl.obtain());
-      return MonoCall.locked(
-          target, key, declared.timeout(), () -> requests.acquireAsync(declared, key));
+      return MonoCall.locked(target, key, timeout, () -> requests.acquireAsync(declared, key));
     }
     Grant shared = OpenTransactions.reenter(key, CurrentCall.get(), openTransactions());
     // A caller's transaction is bound to this thread.
@@ -67,34 +66,19 @@ final class LockInterceptor implements MethodInterceptor {
       return invokeAsync(invocation, method, requests.acquireAsync(declared, key));
     }
     Grant grant = shared == null ? requests.acquire(declared, key) : shared;
-    if (grant == null) {
-      return null;
-    }
-    try {
-      return InsideAdvice.run(
-          grant,
-          method,
-          fenced,
-          call -> proceedInTurn(call, key, declared, shared == null, invocation));
-    } finally {
-      grant.exit();
-    }
+    InsideAdvice.Body body = call -> proceedInTurn(call, key, timeout, shared == null, invocation);
+    return InsideAdvice.run(grant, method, fenced, body);
   }
 
   private static @Nullable Object proceedInTurn(
-      Call call,
-      Grant.Key key,
-      LockDeclaration declared,
-      boolean newLock,
-      MethodInvocation invocation)
+      Call call, Grant.Key key, Duration timeout, boolean newLock, MethodInvocation invocation)
       throws Throwable {
     var ended = new CompletableFuture<Void>();
     try {
-      awaitTurn(
-          Turns.take(key, CurrentCall.get(), openTransactions(), ended), key, declared.timeout());
+      awaitTurn(Turns.take(key, timeout, CurrentCall.get(), openTransactions(), ended), key);
       call.grant().check();
       // What the caller has read so far may predate the previous holder's commit.
-      if (newLock && key.isExclusive() && Libraries.JDBC && !call.isFenced()) {
+      if (newLock && key.isExclusive() && Libraries.JDBC && !call.fenced) {
         JdbcConnections.warnOfSnapshot(key.name());
       }
       if (newLock && key.isExclusive() && Libraries.HIBERNATE) {
@@ -102,7 +86,7 @@ final class LockInterceptor implements MethodInterceptor {
       }
       return proceed(call, invocation);
     } finally {
-      var unused = call.workEnded().thenAccept(ended::complete);
+      Futures.forward(call.workEnded(), ended);
     }
   }
 
@@ -111,16 +95,11 @@ final class LockInterceptor implements MethodInterceptor {
   }
 
   /** Waits for the stage of an earlier call that shares the hold. */
-  private static void awaitTurn(CompletableFuture<Void> turn, Grant.Key key, Duration timeout) {
+  private static void awaitTurn(CompletableFuture<Void> turn, Grant.Key key) {
     try {
-      if (!turn.isDone()) {
-        turn.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      }
-    } catch (TimeoutException | ExecutionException e) {
-      throw Turns.timedOut(key, timeout);
+      Waiting.on(turn);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while waiting for lock '" + key.name() + "'", e);
+      throw LockRequests.interrupted(key, e);
     }
   }
 
@@ -133,7 +112,10 @@ final class LockInterceptor implements MethodInterceptor {
           : result;
     }
     call.grant().whenCertain().join();
-    call.checkAfterReturn();
+    LockLostException lost = call.lossAfterSuccess();
+    if (lost != null) {
+      throw lost;
+    }
     return result;
   }
 
@@ -142,24 +124,13 @@ final class LockInterceptor implements MethodInterceptor {
       MethodInvocation invocation, Method method, CompletableFuture<Grant> request) {
     MethodInvocation copy = ((ProxyMethodInvocation) invocation).invocableClone();
     var result = new CompletableFuture<@Nullable Object>();
-    var unusedWithdrawal = result.whenComplete((value, error) -> request.cancel(false));
-    var unused =
-        request
-            .thenCompose(
-                grant -> {
-                  var call = new Call(null, grant, method, false, List.of());
-                  CompletionStage<?> work = result.isDone() ? result : start(call, copy);
-                  call.cancelOnLoss(work);
-                  return call.exitAfter(work);
-                })
-            .whenComplete(
-                (value, error) -> {
-                  if (error == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(Waiting.causeOf(error));
-                  }
-                });
+    Function<Grant, CompletionStage<@Nullable Object>> run =
+        grant -> {
+          var call = new Call(null, grant, method, false, List.of());
+          return call.exitAfterOrCancel(result.isDone() ? result : start(call, copy));
+        };
+    Futures.whenDone(result, () -> request.cancel(false));
+    Futures.forward(request.thenCompose(run), result);
     return result;
   }
 

@@ -1,7 +1,10 @@
 package io.holdfast.spring.internal.method;
 
+import static io.micrometer.observation.ObservationRegistry.NOOP;
+
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
@@ -23,12 +26,14 @@ final class LockRequests {
   LockRequests(BeanFactory beans, ActiveHolds active) {
     this.active = active;
     this.locks = SingletonSupplier.of(() -> beans.getBean(Locks.class));
-    this.observations =
-        SingletonSupplier.of(
-            () ->
-                beans
-                    .getBeanProvider(ObservationRegistry.class)
-                    .getIfUnique(() -> ObservationRegistry.NOOP));
+    var registry = beans.getBeanProvider(ObservationRegistry.class);
+    this.observations = SingletonSupplier.of(() -> registry.getIfUnique(() -> NOOP));
+  }
+
+  static UnavailableException interrupted(Grant.Key key, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new UnavailableException(
+        "interrupted while waiting for lock '" + key.name() + "'", cause);
   }
 
   /** Blocks for the lock. Returns null if the call is to be skipped. */
@@ -39,8 +44,7 @@ final class LockRequests {
       wait.lowCardinalityKeyValue("outcome", granted.isPresent() ? "granted" : "busy");
       return granted.map(hold -> own(hold, key)).orElse(null);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while waiting for lock '" + key.name() + "'", e);
+      throw interrupted(key, e);
     } catch (RuntimeException e) {
       failed(wait, e);
       throw e;
@@ -54,20 +58,19 @@ final class LockRequests {
     CompletableFuture<? extends Hold> request = declared.acquireAsync(locks.obtain(), key.name());
     Observation wait = observe(declared);
     var granted = new CompletableFuture<Grant>();
-    var unusedWithdrawal = granted.whenComplete((grant, error) -> request.cancel(false));
+    Futures.whenDone(granted, () -> request.cancel(false));
     var unused =
         request.whenComplete(
             (hold, error) -> {
               if (error != null) {
-                failed(wait, Waiting.causeOf(error));
-                wait.stop();
+                failed(wait, Waiting.causeOf(error)).stop();
                 granted.completeExceptionally(Waiting.causeOf(error));
                 return;
               }
               wait.lowCardinalityKeyValue("outcome", "granted").stop();
               Grant grant = own(hold, key);
               if (!granted.complete(grant)) {
-                var unusedRelease = grant.exitAsync();
+                grant.exitInBackground();
               }
             });
     return granted;
@@ -85,10 +88,10 @@ final class LockRequests {
         .start();
   }
 
-  private static void failed(Observation wait, Throwable failure) {
+  private static Observation failed(Observation wait, Throwable failure) {
     if (failure instanceof LockTimeoutException timeout && timeout.isBusy()) {
       wait.lowCardinalityKeyValue("outcome", "busy");
     }
-    wait.error(failure);
+    return wait.error(failure);
   }
 }

@@ -11,8 +11,8 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.config.AopConfigUtils;
-import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -57,7 +57,10 @@ public class MethodConfiguration {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   Advisor holdfastInsideAdvisor() {
     var annotated =
-        new ComposablePointcut(annotated(DistributedLock.class)).union(annotated(LeaderOnly.class));
+        InsideAdvice.ANNOTATIONS.stream()
+            .map(MethodConfiguration::annotated)
+            .reduce(Pointcuts::union)
+            .orElseThrow();
     return advisor(annotated, Ordered.LOWEST_PRECEDENCE, new InsideAdvice());
   }
 
@@ -68,20 +71,17 @@ public class MethodConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
   static class Transactions {
     private Transactions() {}
 
     @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static TransactionListener.Installer holdfastCommitCheck() {
       return new TransactionListener.Installer();
     }
   }
 
   @Configuration(proxyBeanMethods = false)
-  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   @ConditionalOnClass(
       name = {
         "org.springframework.transaction.ReactiveTransactionManager",
@@ -91,11 +91,9 @@ public class MethodConfiguration {
     private ReactiveTransactions() {}
 
     @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static TransactionAdvice holdfastTransactionAdvice(
         ObjectProvider<HoldfastProperties> provider) {
-      return new TransactionAdvice(
-          SingletonSupplier.of(() -> provider.getObject().leaseTtl())::obtain);
+      return new TransactionAdvice(SingletonSupplier.of(() -> provider.getObject().leaseTtl()));
     }
   }
 

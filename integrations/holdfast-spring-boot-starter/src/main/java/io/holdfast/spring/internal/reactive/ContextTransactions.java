@@ -6,8 +6,9 @@ import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,10 +31,9 @@ final class ContextTransactions {
       return null;
     }
     synchronized (spring) {
+      var bound = spring.getResources();
       return (OpenTransactions)
-          spring
-              .getResources()
-              .computeIfAbsent(OpenTransactions.class, key -> new OpenTransactions());
+          bound.computeIfAbsent(OpenTransactions.class, key -> new OpenTransactions());
     }
   }
 
@@ -50,28 +50,28 @@ final class ContextTransactions {
 
   /** Returns that transaction, and those of other managers that the pipeline can still write in. */
   static List<GuardedTransaction> joinable(ContextView context) {
-    OpenTransactions open = open(context);
+    var joinable = new LinkedHashSet<>(Stream.ofNullable(follow(context)).toList());
     List<Object> bound = connections(context);
-    return Stream.concat(
-            Stream.ofNullable(follow(context)),
-            Stream.ofNullable(open)
-                .flatMap(each -> each.list().stream())
-                .filter(each -> !Collections.disjoint(each.connections(), bound)))
-        .distinct()
-        .map(each -> use(each, context))
-        .toList();
+    Stream.ofNullable(open(context))
+        .flatMap(open -> open.list().stream())
+        .filter(each -> !Collections.disjoint(each.connections, bound))
+        .forEach(joinable::add);
+    return joinable.stream().map(each -> use(each, context)).toList();
+  }
+
+  /** Returns a copy of what Spring has bound to the pipeline. */
+  static Map<Object, Object> resources(ContextView context) {
+    TransactionContext spring = context.getOrDefault(TransactionContext.class, null);
+    if (spring == null) {
+      return Map.of();
+    }
+    synchronized (spring) {
+      return Map.copyOf(spring.getResources());
+    }
   }
 
   private static List<Object> connections(ContextView context) {
-    TransactionContext spring = context.getOrDefault(TransactionContext.class, null);
-    if (spring == null) {
-      return List.of();
-    }
-    synchronized (spring) {
-      return spring.getResources().values().stream()
-          .filter(ResourceHolder.class::isInstance)
-          .toList();
-    }
+    return resources(context).values().stream().filter(ResourceHolder.class::isInstance).toList();
   }
 
   /** Returns the pipeline's transaction, or null. Once it is suspended, it takes no callbacks. */
@@ -92,7 +92,7 @@ final class ContextTransactions {
         }
       }
       var own = new ArrayList<>(connections(context));
-      open.list().forEach(other -> own.removeAll(other.connections()));
+      open.list().forEach(other -> own.removeAll(other.connections));
       var guard = new Guard(open.begin(own), manager.isCurrentTransactionReadOnly());
       manager.registerSynchronization(guard);
       context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.add(guard));
@@ -102,16 +102,19 @@ final class ContextTransactions {
 
   /** Makes the commit of the pipeline's transaction fail, so that it rolls back. */
   static Mono<Void> refuseCommit() {
-    var refusal =
+    return register(
         new TransactionSynchronization() {
           @Override
           public Mono<Void> beforeCommit(boolean readOnly) {
             return Mono.error(new TransactionScope.Rollback());
           }
-        };
+        });
+  }
+
+  static Mono<Void> register(TransactionSynchronization callback) {
     return TransactionSynchronizationManager.forCurrentTransaction()
         .filter(TransactionSynchronizationManager::isSynchronizationActive)
-        .doOnNext(manager -> manager.registerSynchronization(refusal))
+        .doOnNext(manager -> manager.registerSynchronization(callback))
         .then();
   }
 
@@ -134,7 +137,7 @@ final class ContextTransactions {
     }
 
     private void add(Guard guard) {
-      guards.removeIf(each -> each.ended);
+      guards.removeIf(each -> each.transaction.hasEnded());
       guards.add(guard);
     }
 
@@ -164,7 +167,6 @@ final class ContextTransactions {
     private volatile boolean used;
     private volatile boolean suspended;
     private volatile boolean detached;
-    private volatile boolean ended;
 
     Guard(GuardedTransaction transaction, boolean readOnly) {
       this.readOnly = readOnly;
@@ -199,10 +201,7 @@ final class ContextTransactions {
 
     /** Does not wait for the release, which would keep a connection while the store is down. */
     private Mono<Void> end() {
-      ended = true;
-      for (Grant grant : transaction.end()) {
-        CompletableFuture<?> unused = grant.exitAsync();
-      }
+      transaction.end().forEach(Grant::exitInBackground);
       return Mono.empty();
     }
   }

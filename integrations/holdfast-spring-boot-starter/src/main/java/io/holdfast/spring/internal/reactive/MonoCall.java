@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.reactive;
 
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
@@ -11,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -61,8 +62,11 @@ public final class MonoCall {
     return Mono.deferContextual(
         context -> {
           var call = new MonoCall(target, context);
-          call.awaitTurn(key, timeout, () -> call.enter(key, acquire));
-          return Mono.fromFuture(call.result);
+          var turn = Turns.take(key, timeout, call.outer, call.transactions, call.ended);
+          // A call that has waited must not continue on the earlier call's thread or the timer's.
+          Executor next = turn.isDone() ? Runnable::run : Schedulers.boundedElastic()::schedule;
+          var ready = turn.whenCompleteAsync((unused, late) -> {}, next);
+          return call.report(ready.thenCompose(unused -> call.enter(key, acquire)));
         });
   }
 
@@ -79,58 +83,24 @@ public final class MonoCall {
             return Mono.empty();
           }
           var call = new MonoCall(target, context);
-          call.run(grant, false);
-          return Mono.fromFuture(call.result);
+          return call.report(call.run(grant, false));
         });
   }
 
-  private void awaitTurn(Grant.Key key, Duration timeout, Runnable next) {
-    CompletableFuture<Void> turn = Turns.take(key, outer, transactions, ended);
-    if (turn.isDone()) {
-      next.run();
-      return;
-    }
-    var unused =
-        turn.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .whenCompleteAsync(
-                (ready, late) -> {
-                  if (late == null) {
-                    next.run();
-                  } else {
-                    fail(Turns.timedOut(key, timeout));
-                  }
-                },
-                Schedulers.boundedElastic()::schedule);
-  }
-
-  private void enter(Grant.Key key, Supplier<CompletableFuture<Grant>> acquire) {
+  private CompletableFuture<@Nullable Object> enter(
+      Grant.Key key, Supplier<CompletableFuture<Grant>> acquire) {
     Grant shared = OpenTransactions.reenter(key, outer, transactions);
     if (shared != null) {
-      run(shared, false);
-      return;
+      return run(shared, false);
     }
-    CompletableFuture<Grant> request;
-    try {
-      request = acquire.get();
-    } catch (RuntimeException e) {
-      fail(e);
-      return;
-    }
-    var unusedWithdrawal = result.whenComplete((value, error) -> request.cancel(false));
-    var unused =
-        request.whenComplete(
-            (grant, error) -> {
-              if (error == null) {
-                run(grant, key.isExclusive());
-              } else {
-                fail(error);
-              }
-            });
+    CompletableFuture<Grant> request = acquire.get();
+    Futures.whenDone(result, () -> request.cancel(false));
+    return request.thenCompose(grant -> run(grant, key.isExclusive()));
   }
 
-  private void fail(Throwable failure) {
-    ended.complete(null);
-    result.completeExceptionally(failure);
+  private Mono<Object> report(CompletableFuture<@Nullable Object> outcome) {
+    Futures.forward(outcome.whenComplete((value, failure) -> ended.complete(null)), result);
+    return Mono.fromFuture(result);
   }
 
   /**
@@ -138,11 +108,11 @@ public final class MonoCall {
    *
    * @param newLock whether the caller's transaction may predate the previous holder's commit
    */
-  private void run(Grant grant, boolean newLock) {
+  private CompletableFuture<@Nullable Object> run(Grant grant, boolean newLock) {
     if (result.isDone() || !callers.stream().allMatch(caller -> caller.keep(grant))) {
-      var unused = grant.exitAsync();
-      fail(new CancellationException("the caller's transaction has ended"));
-      return;
+      grant.exitInBackground();
+      return CompletableFuture.failedFuture(
+          new CancellationException("the caller's transaction has ended"));
     }
     var call = new Call(outer, grant, target.method, target.fenced, callers);
     MethodInvocation invocation = ((ProxyMethodInvocation) target.invocation).invocableClone();
@@ -154,19 +124,8 @@ public final class MonoCall {
             .then(Mono.defer(() -> Mono.fromDirect(ContextCalls.proceed(call, invocation))))
             .contextWrite(inner -> inner.putAll(context).put(Call.class, call))
             .toFuture();
-    call.cancelOnLoss(work);
-    var unusedStop = result.whenComplete((value, error) -> stop(call, work));
-    var unused =
-        call.exitAfter(work)
-            .whenComplete(
-                (value, error) -> {
-                  ended.complete(null);
-                  if (error == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
+    Futures.whenDone(result, () -> stop(call, work));
+    return call.exitAfterOrCancel(work);
   }
 
   /**
@@ -182,7 +141,7 @@ public final class MonoCall {
       work.cancel(false);
     } else {
       var timer = Mono.delay(target.grace).subscribe(late -> work.cancel(false));
-      var unused = work.whenComplete((value, error) -> timer.dispose());
+      Futures.whenDone(work, timer::dispose);
     }
   }
 }

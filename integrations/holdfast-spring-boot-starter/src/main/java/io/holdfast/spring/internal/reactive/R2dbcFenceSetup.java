@@ -2,11 +2,9 @@ package io.holdfast.spring.internal.reactive;
 
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.internal.store.SetupException;
-import io.holdfast.spring.internal.transaction.JdbcFenceSetup.MissingTable;
 import io.holdfast.spring.internal.transaction.MySql;
 import io.r2dbc.spi.ConnectionFactory;
 import java.time.Duration;
-import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.r2dbc.connection.lookup.AbstractRoutingConnectionFactory;
 import org.springframework.r2dbc.core.DatabaseClient;
@@ -17,12 +15,15 @@ public final class R2dbcFenceSetup {
 
   private R2dbcFenceSetup() {}
 
-  /** Returns empty if one of the application's databases has the table, or may have it. */
-  public static Optional<MissingTable> check(ListableBeanFactory beans) {
-    MissingTable missing = null;
+  /** Fails unless one of the application's databases has the table, or may have it. */
+  public static void check(ListableBeanFactory beans) {
+    var missing =
+        new SetupException(
+            "A fenced Mono needs an R2DBC ConnectionFactory for PostgreSQL, MySQL, MariaDB or H2.",
+            "Configure one. With JDBC, fence a blocking method and call that from the Mono.");
     for (ConnectionFactory database : beans.getBeansOfType(ConnectionFactory.class).values()) {
       if (database instanceof AbstractRoutingConnectionFactory) {
-        return Optional.empty();
+        return;
       }
       String product = database.getMetadata().getName();
       if (!R2dbcTransactionFence.supports(product)) {
@@ -32,26 +33,16 @@ public final class R2dbcFenceSetup {
         var client = DatabaseClient.create(database);
         client.sql("SELECT fence FROM holdfast_fence WHERE 1 = 0").then().block(TIMEOUT);
         if (MySql.is(product)) {
-          client
-              .sql(MySql.SHOW_COLLATION)
-              .map(row -> String.valueOf(row.get(0, String.class)))
-              .one()
+          R2dbcTransactionFence.text(client, MySql.SHOW_COLLATION)
               .blockOptional(TIMEOUT)
               .ifPresent(MySql::checkCollation);
         }
-        return Optional.empty();
+        return;
       } catch (RuntimeException e) {
-        missing =
-            new MissingTable(
-                String.valueOf(e.getMessage()),
-                MySql.is(product) ? FenceTable.CREATE_MYSQL : FenceTable.CREATE);
+        String create = MySql.is(product) ? FenceTable.CREATE_MYSQL : FenceTable.CREATE;
+        missing = SetupException.noFenceTable(e.getMessage(), create);
       }
     }
-    if (missing == null) {
-      throw new SetupException(
-          "A fenced Mono needs an R2DBC ConnectionFactory for PostgreSQL, MySQL, MariaDB or H2.",
-          "Configure one. With JDBC, fence a blocking method and call that from the Mono.");
-    }
-    return Optional.of(missing);
+    throw missing;
   }
 }

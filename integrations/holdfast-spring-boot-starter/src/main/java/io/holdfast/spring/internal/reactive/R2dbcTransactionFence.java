@@ -21,33 +21,18 @@ import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
-import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /** Does what {@link FenceTable} does, in the R2DBC connection of a Spring transaction. */
-final class R2dbcTransactionFence {
+record R2dbcTransactionFence(
+    DatabaseClient client, String product, Grant grant, boolean mayHaveRead) {
   private static final String INSERT =
       "INSERT INTO holdfast_fence (resource, fence) VALUES (:resource, :token)";
   private static final String SELECT =
       "SELECT fence FROM holdfast_fence WHERE resource = :resource";
   private static final String UPDATE =
       "UPDATE holdfast_fence SET fence = :token WHERE resource = :resource";
-
-  private final DatabaseClient client;
-  private final String product;
-  private final TransactionContext transaction;
-  private final Grant grant;
-  private final boolean mayHaveRead;
-
-  private R2dbcTransactionFence(
-      ConnectionFactory database, ContextView context, Grant grant, boolean mayHaveRead) {
-    this.grant = grant;
-    this.mayHaveRead = mayHaveRead;
-    this.client = DatabaseClient.create(database);
-    this.product = database.getMetadata().getName();
-    this.transaction = context.get(TransactionContext.class);
-  }
 
   /** Other databases would need their own way to limit the wait. */
   static boolean supports(String product) {
@@ -58,10 +43,9 @@ final class R2dbcTransactionFence {
     return Mono.deferContextual(
         context -> {
           GuardedTransaction guarded = ContextTransactions.guard(context);
-          List<ConnectionFactory> databases = guarded == null ? List.of() : databases(context);
-          if (guarded == null
-              || databases.size() != 1
-              || !supports(databases.get(0).getMetadata().getName())) {
+          List<ConnectionFactory> databases = databases(context);
+          String product = databases.size() == 1 ? databases.get(0).getMetadata().getName() : "";
+          if (guarded == null || !supports(product)) {
             throw new IllegalStateException(
                 ("cannot fence '%s': this needs an R2DBC transaction on PostgreSQL, MySQL, MariaDB"
                         + " or H2, and none on another database; add @Transactional, or end the other")
@@ -71,8 +55,12 @@ final class R2dbcTransactionFence {
           if (!guarded.needsFence(database, grant)) {
             return Mono.empty();
           }
-          return new R2dbcTransactionFence(database, context, grant, mayHaveRead)
+          var fence =
+              new R2dbcTransactionFence(
+                  DatabaseClient.create(database), product, grant, mayHaveRead);
+          return fence
               .write()
+              .onErrorMap(fence::explain)
               .then(Mono.fromRunnable(() -> guarded.fenced(database, grant)));
         });
   }
@@ -81,60 +69,50 @@ final class R2dbcTransactionFence {
   static void warnOfSnapshot(String lock, ContextView context) {
     TransactionContext spring = context.get(TransactionContext.class);
     if (databases(context).stream().anyMatch(each -> MySql.is(each.getMetadata().getName()))) {
-      MySql.warnOfSnapshot(
-          lock,
-          spring.getCurrentTransactionIsolationLevel(),
-          spring.isCurrentTransactionReadOnly());
+      Integer isolation = spring.getCurrentTransactionIsolationLevel();
+      MySql.warnOfSnapshot(lock, isolation, spring.isCurrentTransactionReadOnly());
     }
   }
 
   private static List<ConnectionFactory> databases(ContextView context) {
-    TransactionContext spring = context.get(TransactionContext.class);
-    synchronized (spring) {
-      return spring.getResources().entrySet().stream()
-          .filter(resource -> resource.getValue() instanceof ConnectionHolder)
-          .map(resource -> (ConnectionFactory) resource.getKey())
-          .toList();
-    }
+    return ContextTransactions.resources(context).entrySet().stream()
+        .filter(resource -> resource.getValue() instanceof ConnectionHolder)
+        .map(resource -> (ConnectionFactory) resource.getKey())
+        .toList();
   }
 
   /** Takes the same steps as {@link FenceRows#admit}. */
   private Mono<Void> write() {
-    FenceRows rows = grant.rows();
+    FenceRows rows = grant.rows;
     Mono<Void> named = lock(rows.name()).flatMap(seen -> store(rows.name(), seen));
     Mono<Void> own = lock(rows.own()).flatMap(seen -> store(rows.own(), seen));
-    Mono<Void> steps =
-        rows.isDefault()
-            ? named.onErrorResume(
-                StaleTokenException.class,
-                stale ->
-                    isOfOtherBucket(stale.newest())
-                        .flatMap(other -> other ? own : Mono.error(stale)))
-            : lock(rows.name())
-                .flatMap(
-                    seen ->
-                        lock(rows.own()).filter(its -> FenceRows.isOwn(seen, its, grant.token())))
-                .flatMap(its -> named)
-                .then(own);
-    return steps.onErrorMap(this::explain);
+    if (rows.isDefault()) {
+      return named.onErrorResume(
+          StaleTokenException.class,
+          stale -> isOfOtherBucket(stale.newest()).flatMap(is -> is ? own : Mono.error(stale)));
+    }
+    return lock(rows.name())
+        .zipWhen(seen -> lock(rows.own()), (seen, its) -> FenceRows.isOwn(seen, its, grant.token))
+        .flatMap(isOwn -> isOwn ? named : Mono.empty())
+        .then(own);
   }
 
   private Mono<Boolean> isOfOtherBucket(FencingToken token) {
-    return token.incarnation() == grant.token().incarnation()
+    return token.incarnation() == grant.token.incarnation()
         ? Mono.just(false)
-        : client.sql(grant.rows().findOthers("resource", token)).fetch().first().hasElement();
+        : client.sql(grant.rows.findOthers("resource", token)).fetch().first().hasElement();
   }
 
   /** Replaces the token of a locked row. */
   private Mono<Void> store(String row, FencingToken newest) {
-    if (newest.isAfter(grant.token())) {
-      return Mono.error(new StaleTokenException("holdfast_fence " + row, grant.token(), newest));
+    if (newest.isAfter(grant.token)) {
+      return Mono.error(new StaleTokenException("holdfast_fence " + row, grant.token, newest));
     }
     return (mayHaveRead && MySql.is(product) ? read(SELECT, row) : Mono.just(newest))
         .filter(newest::equals)
         .switchIfEmpty(
             Mono.error(() -> new ConcurrencyFailureException(FenceFailures.outdated(row))))
-        .then(execute(UPDATE, row, grant.token()));
+        .then(execute(UPDATE, row, grant.token));
   }
 
   /** Locks a row, inserting it if necessary, and emits its token. */
@@ -144,58 +122,41 @@ final class R2dbcTransactionFence {
         .switchIfEmpty(execute(INSERT, row, NONE).thenReturn(NONE));
   }
 
-  /** Only the database can end a statement's wait. */
+  /** Only the database can end a statement's wait. H2 limits that of the locking read itself. */
   private Mono<Void> upsert(String row) {
     long seconds = grant.fenceWait().toSeconds();
     if (MySql.is(product)) {
-      return text("SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)")
-          .flatMap(
-              before -> {
-                Mono<Void> reset =
-                    resetOnce("SET innodb_lock_wait_timeout = " + Long.parseLong(before));
-                return client
-                    .sql("SET innodb_lock_wait_timeout = " + seconds)
-                    .then()
-                    .then(
-                        execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", row, NONE))
-                    .then(reset);
-              });
+      String limit = "SET innodb_lock_wait_timeout = ";
+      var insert = execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", row, NONE);
+      return text(client, "SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)")
+          .flatMap(before -> resetOnce(limit + Long.parseLong(before)))
+          .flatMap(reset -> client.sql(limit + seconds).then().then(insert).then(reset));
     }
     if (product.equals("PostgreSQL")) {
-      String limit = "SELECT set_config('lock_timeout', :time, true)";
-      return text("SHOW lock_timeout")
-          .flatMap(
-              before ->
-                  client
-                      .sql(limit)
-                      .bind("time", seconds + "s")
-                      .then()
-                      .then(
-                          execute(
-                              INSERT
-                                  + " ON CONFLICT (resource) DO UPDATE SET fence = holdfast_fence.fence",
-                              row,
-                              NONE))
-                      .then(client.sql(limit).bind("time", before).then()));
+      String keep = " ON CONFLICT (resource) DO UPDATE SET fence = holdfast_fence.fence";
+      var insert = setLockTimeout(seconds + "s").then(execute(INSERT + keep, row, NONE));
+      return text(client, "SHOW lock_timeout").flatMap(old -> insert.then(setLockTimeout(old)));
     }
-    // H2 limits the wait of the locking read by itself.
     return Mono.empty();
   }
 
-  /** Returns a statement that runs at most once, and at the latest when the transaction ends. */
-  private Mono<Void> resetOnce(String sql) {
+  private Mono<Void> setLockTimeout(String time) {
+    return client.sql("SELECT set_config('lock_timeout', :time, true)").bind("time", time).then();
+  }
+
+  /** Emits a statement that runs at most once, and at the latest when the transaction ends. */
+  private Mono<Mono<Void>> resetOnce(String sql) {
     var pending = new AtomicBoolean(true);
     Mono<Void> reset =
         Mono.defer(() -> pending.getAndSet(false) ? client.sql(sql).then() : Mono.empty());
-    new TransactionSynchronizationManager(transaction)
-        .registerSynchronization(
-            new TransactionSynchronization() {
-              @Override
-              public Mono<Void> beforeCompletion() {
-                return reset;
-              }
-            });
-    return reset;
+    var atTheEnd =
+        new TransactionSynchronization() {
+          @Override
+          public Mono<Void> beforeCompletion() {
+            return reset;
+          }
+        };
+    return ContextTransactions.register(atTheEnd).thenReturn(reset);
   }
 
   private Mono<Void> execute(String sql, String row, FencingToken token) {
@@ -210,18 +171,18 @@ final class R2dbcTransactionFence {
         .one();
   }
 
-  private Mono<String> text(String sql) {
+  static Mono<String> text(DatabaseClient client, String sql) {
     return client.sql(sql).map(row -> String.valueOf(row.get(0, String.class))).one();
   }
 
   private Throwable explain(Throwable failure) {
     if (failure.getCause() instanceof R2dbcException cause) {
+      int code = cause.getErrorCode();
       if (cause instanceof R2dbcTimeoutException
-          || FenceFailures.isTimeout(
-              cause.getSqlState(), cause.getErrorCode(), MySql.is(product))) {
+          || FenceFailures.isTimeout(cause.getSqlState(), code, MySql.is(product))) {
         return new CannotAcquireLockException(FenceFailures.timedOut(grant.name()), cause);
       }
-      if (cause.getErrorCode() == FenceFailures.RECORD_CHANGED) {
+      if (code == FenceFailures.RECORD_CHANGED) {
         return new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), cause);
       }
     }

@@ -49,14 +49,10 @@ record SavedTransaction(
 
   /** Returns a step that closes the connections of the transaction that has suspended this one. */
   Mono<Void> closeInnerConnections() {
-    if (!Libraries.R2DBC) {
-      return Mono.empty();
-    }
     synchronized (spring) {
-      return R2dbc.close(
-          spring.getResources().values().stream()
-              .filter(resource -> !resources.containsValue(resource))
-              .toList());
+      var inner = new ArrayList<>(spring.getResources().values());
+      inner.removeAll(resources.values());
+      return Libraries.R2DBC ? R2dbc.close(inner) : Mono.empty();
     }
   }
 
@@ -79,12 +75,11 @@ record SavedTransaction(
   /** Is loaded only if the application has R2DBC. */
   private static final class R2dbc {
     static Mono<Void> close(List<Object> resources) {
-      var connections = new ArrayList<Connection>();
-      for (Object resource : resources) {
-        if (resource instanceof ConnectionHolder holder) {
-          connections.add(holder.getConnection());
-        }
-      }
+      var connections =
+          resources.stream()
+              .filter(ConnectionHolder.class::isInstance)
+              .map(holder -> ((ConnectionHolder) holder).getConnection())
+              .toList();
       return Flux.fromIterable(connections).concatMap(Connection::close).then().onErrorComplete();
     }
   }

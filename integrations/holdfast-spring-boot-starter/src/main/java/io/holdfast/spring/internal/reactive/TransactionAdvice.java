@@ -6,7 +6,6 @@ import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -62,7 +61,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
     // An application's own implementation may be injected by its class.
     if (bean instanceof TransactionalOperator operator
         && bean.getClass().getPackage() == TransactionalOperator.class.getPackage()) {
-      return new Operator(operator);
+      return new Operator(operator, this);
     }
     if (bean instanceof Advised proxy && !proxy.isFrozen()) {
       for (Advisor advisor : proxy.getAdvisors()) {
@@ -112,24 +111,23 @@ public final class TransactionAdvice implements BeanPostProcessor {
         Flux.deferContextual(
             context -> {
               Call call = ContextCalls.get(context);
-              return admit(Call.of(method, call), join(context))
+              GuardedTransaction transaction = join(context);
+              return Flux.fromIterable(Call.of(method, call))
+                  .concatMap(each -> admit(each, transaction))
                   .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)));
             });
-    Mono<Void> ensureRollback =
-        Mono.defer(
-            () ->
-                commitsOnCancellation(interceptor, invocation.getMethod(), type)
-                    ? ContextTransactions.refuseCommit()
-                    : Mono.empty());
+    var ensureRollback =
+        Mono.defer(() -> ensureRollback(interceptor, invocation.getMethod(), type));
     return asResultOf(invocation, TransactionScope.work(work, ensureRollback));
   }
 
   /** A cancelled transaction rolls back even if the method's rules commit on every failure. */
-  private static boolean commitsOnCancellation(
+  private static Mono<Void> ensureRollback(
       TransactionInterceptor interceptor, Method method, @Nullable Class<?> type) {
     var source = interceptor.getTransactionAttributeSource();
     var rules = source == null ? null : source.getTransactionAttribute(method, type);
-    return rules != null && !rules.rollbackOn(new TransactionScope.Rollback());
+    boolean commits = rules != null && !rules.rollbackOn(new TransactionScope.Rollback());
+    return commits ? ContextTransactions.refuseCommit() : Mono.empty();
   }
 
   private static Object asResultOf(MethodInvocation invocation, Flux<Object> work) {
@@ -155,19 +153,12 @@ public final class TransactionAdvice implements BeanPostProcessor {
     return transaction;
   }
 
-  private static Mono<Void> admit(List<Call> calls, @Nullable GuardedTransaction transaction) {
-    return Flux.fromIterable(calls)
-        .concatMap(
-            call -> {
-              call.runsIn(transaction);
-              if (call.isAbandoned()) {
-                return Mono.error(new CancellationException("the caller has left"));
-              }
-              return call.isFenced()
-                  ? fence(call.grant(), !call.hasOwnTransaction())
-                  : Mono.empty();
-            })
-        .then();
+  private static Mono<Void> admit(Call call, @Nullable GuardedTransaction transaction) {
+    call.runsIn(transaction);
+    if (call.isAbandoned()) {
+      return Mono.error(new CancellationException("the caller has left"));
+    }
+    return call.fenced ? fence(call.grant(), !call.hasOwnTransaction()) : Mono.empty();
   }
 
   /**
@@ -183,22 +174,18 @@ public final class TransactionAdvice implements BeanPostProcessor {
                 "cannot fence '" + grant.name() + "': add Spring's R2DBC support"));
   }
 
-  private final class Operator implements TransactionalOperator {
-    private final TransactionalOperator delegate;
-
-    Operator(TransactionalOperator delegate) {
-      this.delegate = delegate;
-    }
-
+  private record Operator(TransactionalOperator delegate, TransactionAdvice advice)
+      implements TransactionalOperator {
     @Override
     public <T> Mono<T> transactional(Mono<T> work) {
       return Mono.fromDirect(
-          around(() -> delegate.transactional(Mono.fromDirect(joined(() -> work)))));
+          advice.around(() -> delegate.transactional(Mono.fromDirect(joined(() -> work)))));
     }
 
     @Override
     public <T> Flux<T> execute(TransactionCallback<T> action) {
-      return around(() -> delegate.execute(status -> joined(() -> action.doInTransaction(status))));
+      return advice.around(
+          () -> delegate.execute(status -> joined(() -> action.doInTransaction(status))));
     }
 
     private static <T> Flux<T> joined(Supplier<Publisher<T>> work) {

@@ -30,9 +30,7 @@ class EmbeddedConfiguration {
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<NodeCustomizer> customizers) {
     if (!properties.url().isEmpty()) {
-      throw new SetupException(
-          "Both holdfast.url and holdfast.embedded.* are set.",
-          "Remove one. To override the URL in a test or profile, set it to an empty value.");
+      throw SetupException.twoStores("holdfast.embedded.*");
     }
     var settings = Objects.requireNonNull(properties.embedded());
     if (settings.memory() == (settings.dataDir() != null)) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.store;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
@@ -14,6 +15,20 @@ public final class SetupException extends IllegalStateException {
     super(problem + " " + action);
     this.problem = problem;
     this.action = action;
+  }
+
+  static SetupException twoStores(String embedded) {
+    return new SetupException(
+        "Both holdfast.url and " + embedded + " are set.",
+        "Remove one. The environment variable HOLDFAST_URL also sets holdfast.url. To override the"
+            + " URL in a test or profile, set it to an empty value.");
+  }
+
+  /** Reports why the fence's table cannot be read, and the statement that creates it. */
+  public static SetupException noFenceTable(@Nullable String problem, String create) {
+    return new SetupException(
+        "The fence cannot read the table holdfast_fence: " + problem,
+        "Create it in a migration: " + create);
   }
 
   /** Prints the problem and the remedy instead of a stack trace. */

@@ -25,9 +25,7 @@ public class StoreConfiguration {
   @ConditionalOnProperty("holdfast.embedded.shared")
   KeyValueStore holdfastSharedStore(HoldfastProperties properties) {
     if (!properties.url().isEmpty()) {
-      throw new SetupException(
-          "Both holdfast.url and holdfast.embedded.shared are set.",
-          "Remove one. To override the URL in a test or profile, set it to an empty value.");
+      throw SetupException.twoStores("holdfast.embedded.shared");
     }
     return SHARED.obtain();
   }

@@ -37,7 +37,7 @@ public final class JdbcConnections {
     var connections = bound().keySet();
     ThreadTransaction.all().stream()
         .filter(each -> each.execution != null || !each.finished)
-        .forEach(each -> each.guard.connections().forEach(connections::remove));
+        .forEach(each -> each.guard.connections.forEach(connections::remove));
     return List.copyOf(connections);
   }
 
@@ -87,7 +87,7 @@ public final class JdbcConnections {
   /** Asking a connection for its database or its isolation could open it. */
   public static void warnOfSnapshot(String lock) {
     if (Libraries.MYSQL_DRIVER
-        && ThreadTransaction.joinable().stream().anyMatch(each -> !each.connections().isEmpty())) {
+        && ThreadTransaction.joinable().stream().anyMatch(each -> !each.connections.isEmpty())) {
       MySql.warnOfSnapshot(
           lock,
           TransactionSynchronizationManager.getCurrentTransactionIsolationLevel(),

@@ -1,21 +1,18 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.locks.fencing.FenceTable;
+import io.holdfast.spring.internal.store.SetupException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /** Looks for the fence's table at start-up. */
 public final class JdbcFenceSetup {
-  /** Why the table cannot be read, and the statement that creates it. */
-  public record MissingTable(String problem, String create) {}
-
   private JdbcFenceSetup() {}
 
-  /** Returns empty if one of the application's databases has the table, or may have it. */
-  public static Optional<MissingTable> check(ListableBeanFactory beans) {
+  /** Fails unless one of the application's databases has the table, or may have it. */
+  public static void check(ListableBeanFactory beans) {
     String problem = "there is no DataSource bean";
     String create = FenceTable.CREATE;
     for (DataSource source : beans.getBeansOfType(DataSource.class).values()) {
@@ -29,13 +26,13 @@ public final class JdbcFenceSetup {
             MySql.checkCollation(collation.getString(1));
           }
         }
-        return Optional.empty();
+        return;
       } catch (SQLException e) {
         problem = String.valueOf(e.getMessage());
       } catch (RuntimeException needsRoutingKey) {
-        return Optional.empty();
+        return;
       }
     }
-    return Optional.of(new MissingTable(problem, create));
+    throw SetupException.noFenceTable(problem, create);
   }
 }

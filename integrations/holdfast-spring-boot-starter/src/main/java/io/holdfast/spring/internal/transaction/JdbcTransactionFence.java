@@ -36,7 +36,7 @@ public final class JdbcTransactionFence {
       // JTA binds its connection only after the transaction has begun.
       boolean unknown = JdbcConnections.unknown().contains(connection);
       for (GuardedTransaction transaction : ThreadTransaction.joinable()) {
-        if (unknown || transaction.connections().contains(connection)) {
+        if (unknown || transaction.connections.contains(connection)) {
           Object database = databases.getOrDefault(connection, connection);
           if (transaction.needsFence(database, grant)) {
             write(grant, connection, call == null || !call.runsIn(transaction));
@@ -53,7 +53,7 @@ public final class JdbcTransactionFence {
 
   private static void write(Grant grant, ConnectionHolder holder, boolean mayHaveRead) {
     try {
-      grant.rows().admit(holder.getConnection(), grant.token(), grant.fenceWait(), mayHaveRead);
+      grant.rows.admit(holder.getConnection(), grant.token, grant.fenceWait(), mayHaveRead);
     } catch (SQLTimeoutException e) {
       throw new CannotAcquireLockException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {

@@ -69,7 +69,7 @@ public final class ThreadTransaction implements TransactionSynchronization {
 
   /** Returns this thread's transactions, or null if there are none. */
   public static @Nullable OpenTransactions open() {
-    return all().isEmpty() ? null : all().get(0).guard.owner();
+    return all().isEmpty() ? null : all().get(0).guard.owner;
   }
 
   /** Returns the transactions that code on this thread can write in now, innermost first. */
@@ -91,9 +91,9 @@ public final class ThreadTransaction implements TransactionSynchronization {
 
   /** Returns false while the transaction is suspended. */
   boolean isBound() {
-    if (!guard.connections().isEmpty()) {
+    if (!guard.connections.isEmpty()) {
       return !Collections.disjoint(
-          guard.connections(), TransactionSynchronizationManager.getResourceMap().values());
+          guard.connections, TransactionSynchronizationManager.getResourceMap().values());
     }
     List<ThreadTransaction> inner = OPEN.get().subList(0, OPEN.get().indexOf(this));
     return inner.isEmpty()

@@ -1,16 +1,17 @@
-package io.holdfast.spring.internal;
+package io.holdfast.spring.internal.task;
 
 import io.holdfast.election.Partitions;
+import io.holdfast.kv.internal.Futures;
 import java.time.Duration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /** Lets the tasks of partitions return before the beans that they use are destroyed. */
-final class PartitionsLifecycle implements SmartLifecycle {
+public final class PartitionsLifecycle implements SmartLifecycle {
   private final ConfigurableApplicationContext context;
   private final Duration timeout;
 
-  PartitionsLifecycle(ConfigurableApplicationContext context, Duration timeout) {
+  public PartitionsLifecycle(ConfigurableApplicationContext context, Duration timeout) {
     this.context = context;
     this.timeout = timeout;
   }
@@ -28,7 +29,7 @@ final class PartitionsLifecycle implements SmartLifecycle {
     // The bean is lazy, and draining is final, so a context that is only paused keeps its workers.
     var beans = context.getBeanFactory();
     if (context.isClosed() && beans.getSingleton("holdfastPartitions") instanceof Partitions used) {
-      var unused = used.drainAsync(timeout).whenComplete((finished, failure) -> done.run());
+      Futures.whenDone(used.drainAsync(timeout), done);
     } else {
       done.run();
     }

@@ -1,5 +1,6 @@
-package io.holdfast.spring.internal;
+package io.holdfast.spring.internal.task;
 
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
@@ -10,7 +11,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /** Starts all {@link Job} beans, and lets their runs finish before beans are destroyed. */
-final class JobsLifecycle implements SmartLifecycle {
+public final class JobsLifecycle implements SmartLifecycle {
   /** Stops after the web server, whose last requests may still trigger jobs. */
   static final int PHASE = DEFAULT_PHASE - 4096;
 
@@ -19,7 +20,8 @@ final class JobsLifecycle implements SmartLifecycle {
   private final Duration timeout;
   private volatile @Nullable Jobs started;
 
-  JobsLifecycle(ConfigurableApplicationContext context, JobSettings settings, Duration timeout) {
+  public JobsLifecycle(
+      ConfigurableApplicationContext context, JobSettings settings, Duration timeout) {
     this.settings = settings;
     this.context = context;
     this.timeout = timeout;
@@ -58,7 +60,7 @@ final class JobsLifecycle implements SmartLifecycle {
       return;
     }
     started = null;
-    var unused = jobs.drainAsync(timeout).whenComplete((finished, failure) -> done.run());
+    Futures.whenDone(jobs.drainAsync(timeout), done);
   }
 
   @Override

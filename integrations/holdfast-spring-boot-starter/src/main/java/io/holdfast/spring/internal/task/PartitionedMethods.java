@@ -1,0 +1,107 @@
+package io.holdfast.spring.internal.task;
+
+import io.holdfast.election.PartitionWorker;
+import io.holdfast.election.Partitions;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Futures;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.spring.internal.method.AnnotatedMethods;
+import io.holdfast.spring.internal.store.SetupException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.expression.ExpressionException;
+import org.springframework.util.Assert;
+
+/** Runs a worker for each {@link Partitioned} method, and keeps its list of partitions current. */
+public final class PartitionedMethods implements SmartLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(PartitionedMethods.class);
+
+  private final ConfigurableBeanFactory beans;
+  private final AnnotatedMethods annotated;
+  private final Scheduler scheduler;
+  private final Duration timeout;
+  private final Map<String, PartitionWorker> workers = new ConcurrentHashMap<>();
+
+  public PartitionedMethods(
+      ConfigurableBeanFactory beans,
+      AnnotatedMethods annotated,
+      Scheduler scheduler,
+      Duration timeout) {
+    this.beans = beans;
+    this.annotated = annotated;
+    this.scheduler = scheduler;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public void start() {
+    for (Map.Entry<String, Method> each : annotated.partitioned()) {
+      try {
+        // Two workers of one set would each get only some of the partitions.
+        var method = new PartitionedMethod(beans, beans.getBean(each.getKey()), each.getValue());
+        Assert.isTrue(!workers.containsKey(method.set), "another method or bean has the same set");
+        PartitionWorker worker = method.start(beans.getBean(Partitions.class));
+        workers.put(method.set, worker);
+        refreshLater(method, worker);
+      } catch (IllegalArgumentException
+          | ExpressionException
+          | ConversionException
+          | InvalidArgumentException e) {
+        stop();
+        throw new SetupException(
+            "@Partitioned on " + each.getValue() + " is invalid: " + e.getMessage() + ".",
+            "Correct the annotation or the method.");
+      }
+    }
+  }
+
+  private void refreshLater(PartitionedMethod method, PartitionWorker worker) {
+    // The application's query may block, so it must not run on the timer's thread.
+    scheduler.schedule(method.refresh, () -> scheduler.execute(() -> refresh(method, worker)));
+  }
+
+  private void refresh(PartitionedMethod method, PartitionWorker worker) {
+    if (!worker.equals(workers.get(method.set))) {
+      return;
+    }
+    try {
+      worker.update(method.list());
+    } catch (RuntimeException e) {
+      log.warn("Cannot list the partitions of '{}'; the last list stays in use", method.set, e);
+    } finally {
+      refreshLater(method, worker);
+    }
+  }
+
+  @Override
+  public void stop() {
+    stop(() -> {});
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    var closing = workers.values().stream().map(PartitionWorker::closeAsync);
+    var closed = CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new));
+    workers.clear();
+    Futures.whenDone(closed.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS), done);
+  }
+
+  @Override
+  public boolean isRunning() {
+    return !workers.isEmpty();
+  }
+
+  @Override
+  public int getPhase() {
+    return JobsLifecycle.PHASE;
+  }
+}

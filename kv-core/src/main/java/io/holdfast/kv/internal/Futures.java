@@ -1,0 +1,32 @@
+package io.holdfast.kv.internal;
+
+import io.holdfast.kv.Waiting;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Connects futures. */
+public final class Futures {
+  private Futures() {}
+
+  /** Completes {@code target} with the failure if there is one, and otherwise with the value. */
+  public static <T extends @Nullable Object> void settle(
+      CompletableFuture<T> target, T value, @Nullable Throwable failure) {
+    if (failure == null) {
+      target.complete(value);
+    } else {
+      target.completeExceptionally(Waiting.causeOf(failure));
+    }
+  }
+
+  /** Completes {@code target} as {@code source} completes. */
+  public static <T extends @Nullable Object> void forward(
+      CompletionStage<? extends T> source, CompletableFuture<T> target) {
+    var unused = source.whenComplete((value, failure) -> settle(target, value, failure));
+  }
+
+  /** Runs {@code action} when {@code stage} completes, normally or not. */
+  public static void whenDone(CompletionStage<?> stage, Runnable action) {
+    var unused = stage.whenComplete((value, failure) -> action.run());
+  }
+}

@@ -62,6 +62,8 @@ class CancellationTest {
               .timeout(Mono.fromFuture(timeout), Mono.error(new QueryTimeoutException("too slow")));
       call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
       Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
+      // Reactor subscribes to the timeout only after it has requested the transaction.
+      Applications.await("the timeout's subscriber", () -> timeout.getNumberOfDependents() > 0);
       timeout.complete(true);
     } finally {
       giveBack(others);

@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,14 +100,7 @@ public interface KeyValueStore extends AutoCloseable {
                 Waiting.causeOf(failure) instanceof AlreadyExistsException
                     ? bucketAsync(config.name())
                     : CompletableFuture.failedStage(failure))
-        .whenComplete(
-            (bucket, failure) -> {
-              if (failure == null) {
-                result.complete(bucket);
-              } else {
-                result.completeExceptionally(Waiting.causeOf(failure));
-              }
-            });
+        .whenComplete((bucket, failure) -> Futures.settle(result, bucket, failure));
     return result;
   }
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -62,10 +63,10 @@ class PartitionedTest {
     public void relay(long tenant) {
       served.add(tenant);
     }
+  }
 
-    public Relay state() {
-      return this;
-    }
+  private static Relay relayOf(ConfigurableApplicationContext application) {
+    return (Relay) AopProxyUtils.getSingletonTarget(application.getBean(Relay.class));
   }
 
   private static Set<String> owned(ConfigurableApplicationContext application) {
@@ -76,7 +77,7 @@ class PartitionedTest {
   void shouldShareChangingPartitionsBetweenInstances() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var first = Applications.start(Relay.class, Applications.url(node), TTL)) {
-      Relay relay = first.getBean(Relay.class).state();
+      Relay relay = relayOf(first);
       try (var second = Applications.start(Relay.class, Applications.url(node), TTL)) {
         Applications.await(
             "even shares", () -> owned(first).size() == 2 && owned(second).size() == 2);
@@ -92,7 +93,7 @@ class PartitionedTest {
   @Test
   void shouldKeepTheLastListWhileListingFails() throws Exception {
     try (var application = Applications.start(Relay.class, Applications.MEMORY, TTL)) {
-      Relay relay = application.getBean(Relay.class).state();
+      Relay relay = relayOf(application);
       Applications.await("all tenants", () -> owned(application).size() == 4);
 
       relay.source =
@@ -111,7 +112,7 @@ class PartitionedTest {
   @Test
   void shouldResumeAfterTheContextIsStoppedAndStarted() throws Exception {
     try (var application = Applications.start(Relay.class, Applications.MEMORY, TTL)) {
-      Relay relay = application.getBean(Relay.class).state();
+      Relay relay = relayOf(application);
       Applications.await("all tenants", () -> relay.served.size() == 4);
 
       application.stop();

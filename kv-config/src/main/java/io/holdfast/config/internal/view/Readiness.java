@@ -3,6 +3,7 @@ package io.holdfast.config.internal.view;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigView.State;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -48,11 +49,7 @@ final class Readiness {
         loaded.whenCompleteAsync(
             (state, closed) -> {
               timer.cancel();
-              if (closed == null) {
-                ready.complete(state);
-              } else {
-                ready.completeExceptionally(closed);
-              }
+              Futures.settle(ready, state, closed);
             },
             new Mailbox(scheduler));
     return ready;

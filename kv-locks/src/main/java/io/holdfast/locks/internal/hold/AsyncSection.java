@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
@@ -89,14 +90,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     // A rejected release is retried until the lease ends, and does not undo the task's work.
     var unused =
         held.releaseAsync()
-            .whenComplete(
-                (outcome, rejection) -> {
-                  if (failure == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((outcome, rejection) -> Futures.settle(result, value, failure));
   }
 
   /** Does not count a hold that the task released as lost. */

@@ -2,6 +2,7 @@ package io.holdfast.net.connection.internal;
 
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -76,11 +77,7 @@ public final class BulkBudget {
               .whenComplete(
                   (value, failure) -> {
                     // Completing the result sends the reply, so the backlog includes it.
-                    if (failure == null) {
-                      result.complete(value);
-                    } else {
-                      result.completeExceptionally(failure);
-                    }
+                    Futures.settle(result, value, failure);
                     release.execute(slot::release);
                   });
         });

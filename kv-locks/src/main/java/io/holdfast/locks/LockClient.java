@@ -75,7 +75,7 @@ final class LockClient implements Locks {
     this.afterClose = afterClose;
     if (session.isPlain()) {
       log.info(
-          "Store '{}' supports only mutexes, without strict FIFO order; see docs/guide/locks.md",
+          "Store '{}' supports only mutexes, without strict FIFO order; see docs/reference/locks.md",
           store.capabilities().description());
     }
     session.supervise(this::restart);

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>A store without owned keys and transactions, such as plain NATS, supports only mutexes. There,
  * each hold and waiter has its own lease, FIFO order is approximate, and {@link Mutex#atLeast} is
- * unavailable; see {@code docs/guide/locks.md}.
+ * unavailable; see {@code docs/reference/locks.md}.
  */
 public interface Locks extends AutoCloseable {
   /**

@@ -2,6 +2,7 @@ package io.holdfast.samples;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,29 @@ final class Pages {
           .forEach(pages::add);
     }
     return pages;
+  }
+
+  /** Returns the repository's other files, without those that a build or a run creates. */
+  static List<Path> sources() throws IOException {
+    var sources = new ArrayList<Path>();
+    addSources(ROOT, sources);
+    return sources;
+  }
+
+  private static void addSources(Path folder, List<Path> sources) throws IOException {
+    try (var entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (name.matches("target|node_modules|holdfast-data|trial|.*\\.md|\\.(?!ci$).*")) {
+          continue;
+        }
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          addSources(entry, sources);
+        } else if (Files.isRegularFile(entry) && Files.size(entry) < 1 << 20) {
+          sources.add(entry);
+        }
+      }
+    }
   }
 
   /** Returns the anchors that GitHub derives from a page's headings. */

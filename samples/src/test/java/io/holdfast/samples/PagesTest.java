@@ -1,5 +1,6 @@
 package io.holdfast.samples;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,6 +88,26 @@ class PagesTest {
       }
     }
     assertEquals(List.of(), broken);
+  }
+
+  /** Messages, comments, scripts and alert rules name pages by their path from the root. */
+  @Test
+  void shouldNameOnlyExistingPagesOutsideTheManual() throws Exception {
+    var mention = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
+    var broken = new ArrayList<String>();
+    int checked = 0;
+    for (Path source : Pages.sources()) {
+      for (var found : mention.matcher(Files.readString(source, ISO_8859_1)).results().toList()) {
+        Path page = Pages.ROOT.resolve(found.group(1));
+        String anchor = found.group(2);
+        if (!Files.exists(page) || (anchor != null && !Pages.anchors(page).contains(anchor))) {
+          broken.add(source + ": " + found.group());
+        }
+        checked++;
+      }
+    }
+    assertEquals(List.of(), broken);
+    assertTrue(checked > 20, "paths were not found: " + checked);
   }
 
   private static String words(String text) {

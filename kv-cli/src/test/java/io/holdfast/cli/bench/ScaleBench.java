@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures server CPU per operation on three nodes, at two sizes of each dimension named in the
  * arguments: {@code connections}, {@code watchers}, {@code locks} or {@code keys}. See
- * docs/reference/capacity.md.
+ * docs/reference/performance.md.
  */
 final class ScaleBench {
   private static final int OPERATIONS = 20_000;

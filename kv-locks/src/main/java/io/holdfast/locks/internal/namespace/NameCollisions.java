@@ -84,7 +84,7 @@ public final class NameCollisions {
       log.warn(
           "Application '{}' holds lock '{}', which application '{}' also uses, so they exclude each"
               + " other. Set holdfast.integrations.namespace to the application's name to keep them"
-              + " apart, or to an empty value if they are meant to share. See docs/guide/spring.md before"
+              + " apart, or to an empty value if they are meant to share. See docs/reference/spring.md before"
               + " you change it on running instances",
           other,
           lock,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real servers under faults: one episode of them by default; an hour with {@code
- * -Dholdfast.faults.seconds=3600}, as docs/reference/reliability.md tells.
+ * -Dholdfast.faults.seconds=3600}; see docs/reference/guarantees.md.
  */
 @Tag("G1")
 @Tag("G2")

@@ -48,6 +48,23 @@ class JobCommandTest {
   }
 
   @Test
+  void shouldForgetAJobOnlyOnceItIsRetiredOrWhenForced() throws Exception {
+    jobs.start(
+        Job.every("a", Duration.ofDays(300), run -> {}),
+        Job.every("b", Duration.ofDays(300), run -> {}));
+    Eventually.until(
+        LONG, "a leader", () -> job.run("status", "b") == 0 && job.printed().contains("led by"));
+    job.refused(ExitCode.REFUSED, "a running process may still define it", "rm", "a");
+
+    jobs.remove("a");
+    Eventually.until(LONG, "the removal", () -> job.run("rm", "a") == 0);
+    assertEquals("job 'a' is forgotten\n", job.printed());
+    assertEquals(List.of(), job.store().bucket(Jobs.BUCKET).keys("job.a.>").items());
+    job.refused(ExitCode.REFUSED, "job 'a' is unknown", "rm", "a");
+    assertEquals("job 'b' is forgotten\n", job.done("rm", "b", "--force"));
+  }
+
+  @Test
   void shouldFindTheJobsOfAnotherBucket() throws Exception {
     job.refused(
         ExitCode.REFUSED,

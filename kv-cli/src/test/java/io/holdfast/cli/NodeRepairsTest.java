@@ -12,6 +12,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.locks.Leases;
 import io.holdfast.node.HoldfastNode;
@@ -159,10 +160,13 @@ class NodeRepairsTest {
               .view()
               .bucket("load")
               .open(WatchOptions.all(), resume::join)) {
-        cursor.read(1, Long.MAX_VALUE);
-        for (int i = 0; i < 5_100; i++) {
-          bucket.put("a", "x");
+        cursor.read(100, Long.MAX_VALUE);
+        for (int i = 0; i < 10_000 && lag(cluster) <= 5_000; i += 100) {
+          for (int j = 0; j < 100; j++) {
+            bucket.put("a", "x");
+          }
         }
+        assertTrue(lag(cluster) > 5_000, Waiting.on(cluster.status()).toString());
         assertEquals(0, run(await(Kind.NODE_LAGGING).command()));
       } finally {
         resume.complete(null);
@@ -222,6 +226,11 @@ class NodeRepairsTest {
     try (var leases = Leases.on(recovered.store())) {
       assertTrue(leases.grant(LONG).put("uploads.7", Bytes.EMPTY) > 0);
     }
+  }
+
+  private static long lag(ClusterControl cluster) throws InterruptedException {
+    var nodes = Waiting.on(cluster.status()).nodes();
+    return nodes.get(0).applied() - nodes.get(1).applied();
   }
 
   private record Listed(String bucket, String command) {}

@@ -269,6 +269,26 @@ class StatusCommandTest {
     }
   }
 
+  @Test
+  @Repairs(Kind.JOB_SCHEDULES_DIFFER)
+  void shouldReportProcessesThatDisagreeAboutASchedule() throws Exception {
+    try (var newer = Jobs.on(status.store(), options -> options.owner("new-1"))) {
+      try (var older = Jobs.on(status.store())) {
+        older.start(Job.every("report", Duration.ofDays(300), run -> {}));
+        Eventually.until(
+            LONG,
+            "a leader",
+            () ->
+                status.store().buckets().size() == 1
+                    && status.store().bucket(Jobs.BUCKET).get("lock.jobs").isPresent()
+                    && !older.statuses().isEmpty());
+        newer.start(Job.every("report", Duration.ofDays(600), run -> {}));
+        inspect(await("job-schedules-differ"), "another schedule: every 600d (new-1");
+      }
+      await();
+    }
+  }
+
   /** A tick is overdue after 30 s, so this checks the buckets at a later time. */
   @Test
   @Repairs(Kind.JOB_OVERDUE)

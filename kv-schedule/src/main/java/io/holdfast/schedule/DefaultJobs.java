@@ -84,7 +84,7 @@ final class DefaultJobs implements Jobs {
     this.control = new JobControl(store, options.bucket());
     this.supervisor = new Supervisor("the job scheduler", scheduler);
     this.mailbox = supervisor.mailbox();
-    this.runners = new JobRunners(options, mailbox);
+    this.runners = new JobRunners(this::openBucket, options, mailbox);
   }
 
   /** Opens the bucket. Querying the leader first creates it with the settings an election needs. */
@@ -169,6 +169,12 @@ final class DefaultJobs implements Jobs {
       spread.remove(job);
     }
     return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> forgetAsync(String job) {
+    remove(job);
+    return control.change(job, state -> Optional.of(state.forget()));
   }
 
   @Override

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * <p>The processes elect a leader, which runs all jobs, or they {@linkplain JobOptions#spread
  * spread} the jobs among them. Any process can trigger, pause or inspect a job, even without
  * calling {@link #start(Job...) start}. Those operations fail like those of a {@link
- * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no leader has
+ * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no process has
  * registered the job yet.
  */
 public interface Jobs extends AutoCloseable {
@@ -93,7 +93,8 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Defines another job in this process. Add it in every process that may run it.
+   * Defines another job in this process. Add it in every process that may run it. Its ticks count
+   * from the first such call.
    *
    * @param job the job
    * @throws io.holdfast.kv.InvalidArgumentException if this process has a job with that name
@@ -113,6 +114,28 @@ public interface Jobs extends AutoCloseable {
    */
   default boolean remove(String job) {
     throw new UnsupportedOperationException("this job scheduler cannot remove jobs");
+  }
+
+  /**
+   * {@linkplain #remove Removes} a job from this process and deletes all that is stored about it:
+   * its runs, its pause and a pending trigger. An active run continues, but is not recorded. A
+   * process that still defines the job registers it again as a new one.
+   *
+   * @param job the job's name
+   * @return a future that completes when the job is deleted
+   */
+  default CompletableFuture<Void> forgetAsync(String job) {
+    throw new UnsupportedOperationException("this job scheduler cannot forget jobs");
+  }
+
+  /**
+   * Removes a job and deletes all that is stored about it; see {@link #forgetAsync}.
+   *
+   * @param job the job's name
+   * @throws InterruptedException if interrupted while waiting
+   */
+  default void forget(String job) throws InterruptedException {
+    Waiting.on(forgetAsync(job));
   }
 
   /**
@@ -192,14 +215,14 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Reads the status of every job that a leader has registered.
+   * Reads the status of every job that a process has registered.
    *
    * @return a future with the statuses, sorted by name
    */
   CompletableFuture<List<JobStatus>> statusesAsync();
 
   /**
-   * Reads the status of every job that a leader has registered.
+   * Reads the status of every job that a process has registered.
    *
    * @return the statuses, sorted by name
    * @throws InterruptedException if interrupted while waiting

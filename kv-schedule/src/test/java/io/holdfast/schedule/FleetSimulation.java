@@ -1,11 +1,13 @@
 package io.holdfast.schedule;
 
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One schedule of a fleet with two jobs, one of each promise: processes die, stall and are cut off,
- * answers are lost, clocks are wrong, and people trigger and pause; then all this ends, and both
- * jobs must go on.
+ * answers are lost, clocks are wrong, jobs are added and replaced, and people trigger and pause;
+ * then all this ends, and both jobs must go on.
  */
 final class FleetSimulation {
   /** Promises at most one run of each tick. */
@@ -23,6 +25,9 @@ final class FleetSimulation {
 
   /** Promises at least one. */
   static final String AGAIN = "again";
+
+  /** Is added while the processes run. */
+  private static final String LATE = "late";
 
   private static final Duration CHAOS = Duration.ofSeconds(40);
 
@@ -42,6 +47,7 @@ final class FleetSimulation {
   private final List<SimulatedClient> processes = new ArrayList<>();
   private final List<Jobs> fleet = new ArrayList<>();
   private int deaths;
+  private boolean added;
 
   /** The chance that a process spreads its jobs. */
   private double spreading;
@@ -50,9 +56,9 @@ final class FleetSimulation {
     this.world = world;
     this.random = world.randomForScript();
     this.rerunning = rerunning;
-    this.ledger = new Ledger(world, Set.of(AGAIN));
     this.leaseTtl = Duration.ofMillis(random.nextLong(800, 2500));
     this.period = Duration.ofSeconds(random.nextLong(1, 4));
+    this.ledger = new Ledger(world, Set.of(AGAIN), Ticks.every(ONCE, period));
     this.deadline = Duration.ofSeconds(random.nextLong(1, 20));
     this.faults = FaultPlan.HARSH.scaledBy(random.nextInt(3));
   }
@@ -92,6 +98,9 @@ final class FleetSimulation {
     if (ledger.done(ONCE) == before || ledger.done(AGAIN) == beforeAgain) {
       ledger.violate("PROGRESS", "one of both jobs", "", "does not run though nothing is wrong");
     }
+    if (added && ledger.done(LATE) == 0) {
+      ledger.violate("PROGRESS", LATE, "", "has never run");
+    }
     return new Report(
         ledger.violations(),
         ledger.done(ONCE) + ledger.done(AGAIN),
@@ -111,17 +120,32 @@ final class FleetSimulation {
                 .leaseTtl(leaseTtl)
                 .random(random.split()));
     boolean spreads = spreading > 0 && random.nextDouble() < spreading;
-    jobs.start(spreads ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT, job(ONCE), job(AGAIN));
+    jobs.start(
+        spreads ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT,
+        job(ONCE, process),
+        job(AGAIN, process));
+    if (added) {
+      jobs.add(job(LATE, process));
+    }
     processes.add(process);
     fleet.add(jobs);
   }
 
-  private Job job(String name) {
+  /** Processes write the same ticks in different ways. */
+  private Job job(String name, SimulatedClient process) {
+    ledger.defined(name, process.scheduler().clock().wallTime());
+    Ticks ticks =
+        random.nextBoolean()
+            ? Ticks.every(name, period)
+            : CronTicks.of(
+                name,
+                "*/" + period.toSeconds() + " * * * * *",
+                ZoneOffset.ofHours(random.nextInt(2)));
     var lengths = random.split();
     var job =
         Job.of(
                 name,
-                Ticks.every(name, period),
+                ticks,
                 (scheduler, run, authority) -> {
                   ledger.started(name, run);
                   var length = Duration.ofNanos(lengths.nextLong(2 * period.toNanos()));
@@ -136,7 +160,7 @@ final class FleetSimulation {
     var process = processes.get(victim);
     var time = upTo(leaseTtl.multipliedBy(3));
     world.trace().add(process.name(), () -> "is struck, for " + time);
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(14)) {
       case 0 -> {
         process.scheduler().pause();
         world.time().schedule(time, process.scheduler()::resume);
@@ -154,8 +178,22 @@ final class FleetSimulation {
       case 8 -> process.scheduler().wallError(anyError());
       case 9 -> ask(fleet.get(victim).triggerAsync(random.nextBoolean() ? ONCE : AGAIN));
       case 10 -> ask(fleet.get(victim).pauseAsync(random.nextBoolean() ? ONCE : AGAIN));
+      case 11 -> replace(victim, random.nextBoolean() ? ONCE : AGAIN);
+      case 12 -> addLateJob();
       default -> resume(fleet.get(victim));
     }
+  }
+
+  private void replace(int process, String job) {
+    fleet.get(process).remove(job);
+    fleet.get(process).add(job(job, processes.get(process)));
+  }
+
+  private void addLateJob() {
+    for (int i = 0; !added && i < fleet.size(); i++) {
+      fleet.get(i).add(job(LATE, processes.get(i)));
+    }
+    added = true;
   }
 
   private void kill(SimulatedClient process) {

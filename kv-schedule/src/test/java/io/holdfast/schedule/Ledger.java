@@ -8,6 +8,7 @@ import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.RunRecords;
+import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,12 +30,20 @@ final class Ledger {
     final Set<Long> done = new HashSet<>();
     final Map<Long, Run> recorded = new HashMap<>();
     Instant lastTick = Instant.MIN;
+    Instant lastDefined = Instant.MIN;
+    Instant lastScheduled = Instant.MIN;
+
+    /** Every tick up to this time is accounted for. Null while the job is new or paused. */
+    Instant accounted;
+
+    boolean registered;
     long newest;
     int rerun;
   }
 
   private final SimulatedWorld world;
   private final Set<String> atLeastOnce;
+  private final Ticks ticks;
   private final Map<String, Page> pages = new HashMap<>();
   private final List<String> violations = new ArrayList<>();
   private long seen;
@@ -43,7 +52,8 @@ final class Ledger {
    * A ledger of {@code world}, where the jobs {@code atLeastOnce} promise that, others the
    * contrary.
    */
-  Ledger(SimulatedWorld world, Set<String> atLeastOnce) {
+  Ledger(SimulatedWorld world, Set<String> atLeastOnce, Ticks ticks) {
+    this.ticks = ticks;
     this.world = world;
     this.atLeastOnce = atLeastOnce;
     world.server().observe((header, command, outcome, after) -> read(after));
@@ -58,12 +68,53 @@ final class Ledger {
     if (bucket == null) {
       return;
     }
-    for (Entry entry = bucket.next(seen + 1, "job.*.run.*");
+    for (Entry entry = bucket.next(seen + 1, JobState.ALL);
         entry != null;
-        entry = bucket.next(entry.revision() + 1, "job.*.run.*")) {
-      recorded(JobState.jobOf(entry.key()), requireNonNull(RunRecords.read(entry.value())));
+        entry = bucket.next(entry.revision() + 1, JobState.ALL)) {
+      if (entry.key().contains(".run.")) {
+        recorded(JobState.jobOf(entry.key()), requireNonNull(RunRecords.read(entry.value())));
+      } else if (entry.key().endsWith(".ticks")) {
+        countsFrom(JobState.jobOf(entry.key()), entry.value().utf8());
+      }
     }
     seen = bucket.lastRevision();
+  }
+
+  /** A process defines a job, at this time of its own clock. */
+  void defined(String job, Instant time) {
+    page(job).lastDefined = later(page(job).lastDefined, time);
+  }
+
+  /** Only a pause excuses ticks. A later start time leaves them to be accounted for. */
+  private void countsFrom(String job, String start) {
+    var page = page(job);
+    if (start.equals("paused")) {
+      page.accounted = null;
+      return;
+    }
+    Instant from = later(Instant.parse(start), page.lastScheduled);
+    if (!page.registered && from.isAfter(page.lastDefined)) {
+      violate("EVERY TICK", job, from, "is later than the job was added");
+    }
+    page.registered = true;
+    if (page.accounted == null || from.isBefore(page.accounted)) {
+      page.accounted = from;
+    }
+  }
+
+  private void checkNoTickIsLost(String job, Page page, Run run) {
+    page.lastScheduled = later(page.lastScheduled, run.scheduled());
+    if (page.accounted != null && run.cause() != Cause.RERUN) {
+      int begun = run.cause() == Cause.TICK && run.outcome() == Outcome.BEGUN ? 1 : 0;
+      if (ticks.count(page.accounted, run.scheduled()) != begun + run.skipped()) {
+        violate("EVERY TICK", job, run, "does not account for the ticks after " + page.accounted);
+      }
+      page.accounted = later(page.accounted, run.scheduled());
+    }
+  }
+
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
   }
 
   private void recorded(String job, Run run) {
@@ -75,6 +126,7 @@ final class Ledger {
       }
     } else if (run.outcome() == Outcome.BEGUN || run.outcome() == Outcome.MISSED) {
       checkBegin(job, page, run);
+      checkNoTickIsLost(job, page, run);
       page.newest = run.number();
     }
     page.recorded.put(run.number(), run);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "job",
     mixinStandardHelpOptions = true,
-    description = "Inspect, trigger, pause and resume scheduled jobs.",
+    description = "Inspect, trigger, pause, resume and forget scheduled jobs.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LsCommand.class,
@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
       TriggerCommand.class,
       PauseCommand.class,
       ResumeCommand.class,
+      RmCommand.class,
       HelpCommand.class,
     })
 public final class JobCommand implements Runnable {

@@ -37,10 +37,7 @@ abstract class NamedJobCommand extends FleetCommand {
     }
     if (named.isEmpty()) {
       throw new NotFoundException(
-          "job '"
-              + name
-              + "' is unknown: check the name, or wait until a process that defines it becomes"
-              + " the leader");
+          "job '" + name + "' is unknown: check the name, or start a process that defines it");
     }
     List<String> buckets = named.stream().map(JobReport::bucket).toList();
     if (buckets.size() > 1) {

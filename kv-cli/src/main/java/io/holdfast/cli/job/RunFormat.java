@@ -42,6 +42,9 @@ final class RunFormat {
     if (!job.warning().isEmpty()) {
       lines.add("warning: " + job.warning());
     }
+    if (!job.otherSchedule().isEmpty()) {
+      lines.add("warning: a process defines another schedule: " + job.otherSchedule());
+    }
     lines.add(schedule(job) + (job.leader().isEmpty() ? "" : ", led by " + job.leader()));
     job.status().runs().forEach(run -> lines.add(text(job, run)));
     return lines.stream().map(TerminalText::line).collect(Collectors.joining("\n  "));
@@ -104,6 +107,9 @@ final class RunFormat {
     fields.put("state", job.state().id());
     fields.put("has_process", job.hasProcess());
     fields.put("schedule", job.schedule());
+    if (!job.otherSchedule().isEmpty()) {
+      fields.put("other_schedule", job.otherSchedule());
+    }
     Instant next = job.nextTick();
     if (next != null) {
       fields.put("next_tick", next.toString());

@@ -183,6 +183,7 @@ class JsonPageTest {
       printed.put("job pause", on(url, "job", "pause", "j"));
       printed.put("job resume", on(url, "job", "resume", "j"));
       printed.put("job trigger", on(url, "job", "trigger", "j"));
+      printed.put("job rm", on(url, "job", "rm", "j", "--force"));
     }
     return printed;
   }

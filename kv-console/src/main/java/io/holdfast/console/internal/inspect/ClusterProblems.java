@@ -57,10 +57,16 @@ final class ClusterProblems {
             problem(
                 Kind.NODE_NOT_READY,
                 name,
-                "Node " + name + " refuses writes: its disk is full, or it cannot reach the leader",
+                "Node "
+                    + name
+                    + " refuses writes: its disk is full, or it cannot reach or keep up with the leader",
                 "Free disk space or reconnect it, and check",
                 check));
-      } else if (leader != null && leader.applied() - node.applied() > MAX_LAG_ENTRIES) {
+      }
+      if (leader != null
+          && node.answers()
+          && node.role() == Role.FOLLOWER
+          && leader.applied() - node.applied() > MAX_LAG_ENTRIES) {
         problems.add(
             problem(
                 Kind.NODE_LAGGING,

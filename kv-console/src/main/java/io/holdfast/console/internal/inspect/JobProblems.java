@@ -3,8 +3,10 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds the problems of a job. No command starts a run, because only its owner knows if that is
@@ -13,7 +15,22 @@ import java.util.Optional;
 final class JobProblems {
   private JobProblems() {}
 
-  static Optional<Problem> of(JobReport job) {
+  static List<Problem> of(JobReport job) {
+    return Stream.of(ofState(job), ofSchedule(job)).flatMap(Optional::stream).toList();
+  }
+
+  private static Optional<Problem> ofSchedule(JobReport job) {
+    return job.otherSchedule().isEmpty()
+        ? Optional.empty()
+        : describe(
+            Kind.JOB_SCHEDULES_DIFFER,
+            job,
+            "its schedule is %s, but a process defines %s"
+                .formatted(job.schedule(), job.otherSchedule()),
+            "Give it the same schedule and time zone in every process");
+  }
+
+  private static Optional<Problem> ofState(JobReport job) {
     Run failure = job.lastFailure();
     return switch (job.state()) {
       case OK, PAUSED -> Optional.empty();
@@ -22,13 +39,13 @@ final class JobProblems {
               Kind.JOB_NO_PROCESS,
               job,
               "",
-              "Start a process that defines it ('job pause' silences a retired job)");
+              "Start a process that defines it ('job rm' forgets a retired job)");
       case OVERDUE ->
           problem(
               Kind.JOB_OVERDUE,
               job,
               job.leader().isEmpty() ? "" : "; the leader is " + job.leader(),
-              "Check that the leader defines it ('job pause' silences a retired job)");
+              "Check that the leader defines it ('job rm' forgets a retired job)");
       case OVER_LIMIT ->
           problem(
               Kind.JOB_OVER_LIMIT,
@@ -53,12 +70,17 @@ final class JobProblems {
   }
 
   private static Optional<Problem> problem(Kind kind, JobReport job, String detail, String remedy) {
+    return describe(kind, job, job.warning() + detail, remedy);
+  }
+
+  private static Optional<Problem> describe(
+      Kind kind, JobReport job, String summary, String remedy) {
     return Optional.of(
         new Problem(
             kind,
             job.bucket(),
             job.name(),
-            "Job '" + job.name() + "': " + job.warning() + detail,
+            "Job '" + job.name() + "': " + summary,
             remedy + "; see its runs",
             "holdfast job status --bucket=%s %s"
                 .formatted(job.bucket(), Problem.argument(job.name())),

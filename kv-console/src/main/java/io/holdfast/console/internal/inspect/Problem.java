@@ -58,6 +58,7 @@ public record Problem(
     PARTITION_STALLED(false),
     JOB_OVERRUNNING(false),
     JOB_MISSED(false),
+    JOB_SCHEDULES_DIFFER(false),
     ROLLOUT_HIDES_CHANGE(false),
     ROLLOUT_WITHDRAWN(false);
 

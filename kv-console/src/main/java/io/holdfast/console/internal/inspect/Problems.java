@@ -86,7 +86,7 @@ public final class Problems {
           List<JobReport> jobs = JobReport.of(name, entries, now);
           PartitionReport.of(name, entries, now)
               .forEach(set -> PartitionProblems.of(set).forEach(this::add));
-          jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));
+          jobs.forEach(job -> JobProblems.of(job).forEach(this::add));
           new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
         } else if (config != null) {
           ConfigProblems.of(config, buckets).forEach(this::add);

@@ -44,6 +44,10 @@ final class CronPattern {
   /** Parses an expression, or throws {@link IllegalArgumentException} with the reason. */
   CronPattern(String expression) {
     String written = expression.strip().toUpperCase(Locale.ROOT).replaceAll("\\s+", " ");
+    if (written.matches("(CRON_)?TZ=.*")) {
+      throw new IllegalArgumentException(
+          "leave out the time zone, and pass it as the zone argument");
+    }
     // A step needs no star, and a number may have a plus sign.
     written = written.replaceAll("(^|[ ,])/", "$1*/").replaceAll("(?<!\\w)\\+(?=\\d)", "");
     text = MACROS.getOrDefault(written, written);

@@ -1,7 +1,6 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -11,7 +10,6 @@ import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader the label of the process that owns the job or leads the bucket, or empty if there
  *     is none
  * @param running whether the newest run is active in a live process
+ * @param otherSchedule a schedule that differs from the stored one, and a process that defines it,
+ *     or empty
  */
 public record JobReport(
     String bucket,
@@ -37,13 +37,14 @@ public record JobReport(
     @Nullable Instant nextTick,
     boolean hasProcess,
     String leader,
-    boolean running) {
+    boolean running,
+    String otherSchedule) {
   /** The name of the election in a jobs bucket. */
   public static final String ELECTION = "jobs";
 
   /** Matches the keys that describe jobs, narrowly, because any bucket may be searched. */
   public static final List<String> JOB_FILTERS =
-      List.of("job.*.ticks", "job.*.schedule", "job.*.run.*");
+      List.of("job.*.ticks", JobState.SCHEDULES, "job.*.other-schedule", "job.*.run.*");
 
   /** Also matches the leader, the candidates and the drain locks. */
   public static final List<String> FILTERS =
@@ -53,8 +54,7 @@ public record JobReport(
   /** Allows for a failover and for clock skew. */
   private static final Duration GRACE = Duration.ofSeconds(30);
 
-  private static final String EVERY = "every ";
-  private static final String IN = " in ";
+  private static final String REMOVED = "removed";
 
   /** The first of these conditions that applies. */
   public enum State {
@@ -110,8 +110,8 @@ public record JobReport(
         unfinished
             && (drained
                 || (leader != null && newest != null && newest.token().equals(leader.token())));
-    String schedule = job.isRemoved() ? "removed" : job.schedule();
-    Ticks ticks = parse(status.job(), schedule);
+    String schedule = job.isRemoved() ? REMOVED : job.schedule();
+    Ticks ticks = Ticks.parse(status.job(), schedule);
     Instant next = nextTick(job, ticks);
     Instant late = now.minus(GRACE);
 
@@ -137,11 +137,14 @@ public record JobReport(
         bucket,
         status,
         state,
-        ticks == null ? schedule : display(schedule),
+        display(status.job(), schedule),
         next,
         hasProcess,
         leadership == null ? "" : LockRecord.label(leadership),
-        running);
+        running,
+        job.otherSchedule()
+            .map(other -> display(status.job(), other.schedule()) + " (" + other.owner() + ")")
+            .orElse(""));
   }
 
   /** An active run makes up for a lost one, but only a success ends a series of failures. */
@@ -168,31 +171,25 @@ public record JobReport(
     }
   }
 
-  /** Reverses {@link Ticks#description}. Returns null for any other text. */
-  private static @Nullable Ticks parse(String job, String schedule) {
-    try {
-      if (schedule.startsWith(EVERY)) {
-        return Ticks.every(job, Duration.parse(schedule.substring(EVERY.length())));
-      }
-      int in = schedule.lastIndexOf(IN);
-      return in < 0
-          ? null
-          : CronTicks.of(
-              job, schedule.substring(0, in), ZoneId.of(schedule.substring(in + IN.length())));
-    } catch (DateTimeException | ArithmeticException | InvalidArgumentException foreign) {
-      return null;
+  private static String display(String job, String schedule) {
+    if (Ticks.parse(job, schedule) == null) {
+      return schedule;
     }
-  }
-
-  private static String display(String schedule) {
-    return schedule.startsWith(EVERY)
-        ? EVERY + DurationText.of(Duration.parse(schedule.substring(EVERY.length())))
+    return schedule.startsWith(Ticks.EVERY)
+        ? Ticks.EVERY + DurationText.of(Duration.parse(schedule.substring(Ticks.EVERY.length())))
         : schedule.replaceFirst(" in Z$", " in UTC");
   }
 
   /** Returns the job's name. */
   public String name() {
     return status.job();
+  }
+
+  /** Returns whether the store shows that no process is going to run the job. */
+  public boolean isRetired() {
+    return !running
+        && otherSchedule.isEmpty()
+        && (!hasProcess || schedule.equals(REMOVED) || state == State.OVERDUE);
   }
 
   /** Returns the newest run that failed, or null if no stored run did. */

@@ -3,10 +3,14 @@ package io.holdfast.schedule.internal.model;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Ttl;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.MarkerTimes;
 import io.holdfast.schedule.JobStatus;
 import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
@@ -27,11 +31,16 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
  * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
  * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change. That of a
- * removed job starts with {@code removed:}.
+ * removed job starts with {@code removed:}. {@code job.<name>.other-schedule} exists while a
+ * process defines another schedule, and has that schedule and the label of the process on two
+ * lines.
  */
 public final class JobState {
   /** Matches the keys of all jobs. */
   public static final String ALL = "job.*.>";
+
+  /** Matches the schedules of all jobs. */
+  public static final String SCHEDULES = "job.*.schedule";
 
   /** The key of the leadership, which the owner of a spread job reads with {@link #filter}. */
   public static final String LEADER_KEY = LockKeys.of(JobReport.ELECTION).lock();
@@ -44,6 +53,9 @@ public final class JobState {
 
   /** Covers a job that is replaced, or that moves to a process which still defines it. */
   private static final Duration BRIEF_REMOVAL = Duration.ofSeconds(30);
+
+  /** A definition of the job that differs from the stored one. */
+  record OtherSchedule(String schedule, String owner) {}
 
   private final String job;
   private final List<Entry> entries;
@@ -145,7 +157,7 @@ public final class JobState {
         && newest.token().equals(run.token());
   }
 
-  /** Returns whether a leader has registered the job. */
+  /** Returns whether a process has registered the job. */
   public boolean isKnown() {
     return entry(ticksKey()).isPresent();
   }
@@ -187,40 +199,115 @@ public final class JobState {
     return entry(scheduleKey()).map(stored -> stored.value().utf8()).orElse("");
   }
 
-  /** Returns whether the process that last ran the job has removed it. */
+  /** Returns whether a process has removed the job, and none has stored its schedule since. */
   public boolean isRemoved() {
     return schedule().startsWith(REMOVED);
   }
 
   /** Returns a transaction that marks the job as removed, until a process stores a schedule. */
   public Transaction remove() {
-    return put(scheduleKey(), Bytes.utf8(REMOVED + schedule()));
+    // Rewriting the start time wakes an owner that still defines the job.
+    return Transaction.when(unchanged(scheduleKey()))
+        .and(unchanged(ticksKey()))
+        .then(Operation.Put.of(scheduleKey(), Bytes.utf8(REMOVED + schedule())))
+        .then(Operation.Put.of(ticksKey(), entry(ticksKey()).orElseThrow().value()))
+        .build();
   }
 
-  boolean hasSchedule(Ticks ticks) {
+  public boolean hasSchedule(Ticks ticks) {
     return schedule().equals(ticks.description());
   }
 
+  /** Returns whether no run has been recorded since the ticks began to count. */
+  public boolean isUnused() {
+    Instant since = since();
+    return since != null && since.equals(settled(since));
+  }
+
+  /** Returns the time up to which every tick has been recorded or does not count. */
+  Instant settled(Instant since) {
+    Run newest = newest();
+    return newest == null ? since : later(newest.scheduled(), since);
+  }
+
+  static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+
   /**
-   * Returns a transaction that stores a new schedule, whose ticks count from {@code now}. A job
-   * from a version that stored no schedule keeps its start time, and so does one that was removed
-   * only briefly.
+   * Returns a transaction that stores a job's schedule. A job from a version that stored no
+   * schedule keeps its start time.
+   *
+   * @param added when this process defined the job, or null if the store has had that definition
+   *     since
    */
-  Transaction adopt(Ticks ticks, Instant now) {
+  public Transaction adopt(JobSpec spec, @Nullable Instant added, Instant now) {
     var change =
         Transaction.when(unchanged(scheduleKey()))
             .and(unchanged(ticksKey()))
-            .then(Operation.Put.of(scheduleKey(), Bytes.utf8(ticks.description())));
-    boolean continues = entry(scheduleKey()).map(was -> resumes(was, ticks, now)).orElse(true);
-    if (!isKnown() || (!continues && !isPaused())) {
-      change.then(Operation.Put.of(ticksKey(), Bytes.utf8(now.toString())));
+            .then(Operation.Put.of(scheduleKey(), Bytes.utf8(spec.ticks().description())));
+    if (!isKnown() || (!schedule().isEmpty() && !isPaused())) {
+      Instant start = start(spec, added == null ? now : added, added == null, now);
+      change.then(Operation.Put.of(ticksKey(), Bytes.utf8(start.toString())));
     }
     return change.build();
   }
 
-  private static boolean resumes(Entry schedule, Ticks ticks, Instant now) {
-    return schedule.value().utf8().equals(REMOVED + ticks.description())
-        && Duration.between(schedule.created(), now).abs().compareTo(BRIEF_REMOVAL) <= 0;
+  /** Ticks count from when the job was added, or from an earlier tick that both schedules have. */
+  private Instant start(JobSpec spec, Instant added, boolean continuous, Instant now) {
+    Instant since = since();
+    Entry stored = entry(scheduleKey()).orElse(null);
+    if (since == null || stored == null) {
+      return added;
+    }
+    if (isRemoved() && !continuous && added.isAfter(stored.created().plus(BRIEF_REMOVAL))) {
+      return added;
+    }
+    // While the old schedule was in force, a tick that only the new one has was not missed.
+    boolean tooOld = Duration.between(added, now).compareTo(spec.startingDeadline()) > 0;
+    Instant start = later(since, tooOld ? now.minus(spec.startingDeadline()) : added);
+    Ticks old = Ticks.parse(job, schedule().substring(isRemoved() ? REMOVED.length() : 0));
+    Instant shared = old == null ? null : spec.ticks().firstShared(old, settled(since), start);
+    return shared == null ? start : shared.minusMillis(1);
+  }
+
+  /**
+   * Returns whether the job was removed so recently that other processes may be about to remove it
+   * too.
+   */
+  public boolean isJustRemoved(Instant now) {
+    return isRemoved()
+        && entry(scheduleKey()).orElseThrow().created().plus(BRIEF_REMOVAL).isAfter(now);
+  }
+
+  /**
+   * Returns a transaction that reports, for {@code time}, that a process defines another schedule.
+   */
+  public Transaction disagree(Ticks ticks, String owner, Duration time) {
+    var note = Bytes.utf8(ticks.description() + "\n" + owner);
+    return Transaction.when(unchanged(scheduleKey()))
+        .then(
+            new Operation.Put(
+                otherScheduleKey(), note, Headers.NONE, Ttl.of(time), null, Rollup.NONE))
+        .build();
+  }
+
+  /** Ignores a report that the stored schedule has overtaken. */
+  Optional<OtherSchedule> otherSchedule() {
+    long stored = entry(scheduleKey()).map(Entry::revision).orElse(0L);
+    return entry(otherScheduleKey())
+        .filter(note -> note.revision() > stored)
+        .map(note -> note.value().utf8().split("\n", 2))
+        .filter(lines -> lines.length == 2)
+        .map(lines -> new OtherSchedule(lines[0], lines[1]));
+  }
+
+  /** Returns a transaction that deletes all keys of the job. */
+  public Transaction forget() {
+    var change = Transaction.when(unchanged(ticksKey()));
+    entries.forEach(
+        entry -> change.then(new Operation.Purge(entry.key(), Headers.NONE, MarkerTimes.SETTLING)));
+    return change.build();
   }
 
   private Transaction put(String key, Bytes value) {
@@ -240,7 +327,10 @@ public final class JobState {
 
   private Transaction.Builder recording(Run run, int kept) {
     String key = slot(Long.toString(run.number() % kept));
-    return Transaction.when(unchanged(key)).then(Operation.Put.of(key, RunRecords.write(run)));
+    // A job that has been forgotten meanwhile gets no record.
+    return Transaction.when(unchanged(key))
+        .and(unchanged(ticksKey()))
+        .then(Operation.Put.of(key, RunRecords.write(run)));
   }
 
   private Condition unchanged(String key) {
@@ -263,6 +353,10 @@ public final class JobState {
 
   private String slot(String number) {
     return "job." + job + ".run." + number;
+  }
+
+  private String otherScheduleKey() {
+    return "job." + job + ".other-schedule";
   }
 
   private String scheduleKey() {

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param job the job
  * @param epoch the fencing token of the term
  * @param by the owner label of this process
+ * @param added see {@link JobState#adopt}
  */
-public record Planner(JobSpec job, FencingToken epoch, String by) {
+public record Planner(JobSpec job, FencingToken epoch, String by, @Nullable Instant added) {
   /** The next action. After a change, read the state and plan again. */
   public sealed interface Step {
     /** Returns whether the step leads to a run. */
@@ -60,7 +61,7 @@ public record Planner(JobSpec job, FencingToken epoch, String by) {
       }
     }
     if (!state.hasSchedule(job.ticks())) {
-      return new Step.Change(state.adopt(job.ticks(), now), 0, false);
+      return new Step.Change(state.adopt(job, added, now), 0, false);
     }
     Instant since = state.since();
     // The start time is unset, or came from a fast clock and would delay the job.
@@ -72,25 +73,21 @@ public record Planner(JobSpec job, FencingToken epoch, String by) {
       return tick;
     }
     // Never earlier than the last run, or a slow clock would cause ticks to repeat.
-    Instant at = newest == null ? now : later(now, newest.scheduled());
+    Instant at = newest == null ? now : JobState.later(now, newest.scheduled());
     return begin(state, begun(newest, Cause.TRIGGER, at, now, 0));
   }
 
   /** Plans the latest due tick after the last recorded run. */
   private Step tick(JobState state, @Nullable Run newest, Instant since, Instant now) {
-    Instant settled = newest == null ? since : later(newest.scheduled(), since);
+    Instant settled = state.settled(since);
     Instant due = job.ticks().newest(settled, now);
     if (due == null) {
-      return new Step.Wait(job.ticks().after(later(settled, now)));
+      return new Step.Wait(job.ticks().after(JobState.later(settled, now)));
     }
     int all = job.ticks().count(settled, due);
     return Duration.between(due, now).compareTo(job.startingDeadline()) <= 0
         ? begin(state, begun(newest, Cause.TICK, due, now, all - 1))
         : change(state, missed(newest, due, now, all));
-  }
-
-  private static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
   }
 
   /**

@@ -2,14 +2,19 @@ package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /** A job's schedule. Ticks are the same in every process and at least a second apart. Immutable. */
 public interface Ticks {
   /** Caps counting, so that a frequent job is cheap to resume after a long outage. */
   int MAX_COUNTED = 1_000;
+
+  /** Begins the description of a fixed rate. */
+  String EVERY = "every ";
 
   /** Returns the first tick strictly after {@code time}. */
   Instant after(Instant time);
@@ -38,9 +43,41 @@ public interface Ticks {
 
       @Override
       public String description() {
-        return "every " + period;
+        return EVERY + period;
       }
     };
+  }
+
+  /** Reverses {@link #description}. Returns null for any other text. */
+  static @Nullable Ticks parse(String job, String schedule) {
+    try {
+      if (schedule.startsWith(EVERY)) {
+        return every(job, Duration.parse(schedule.substring(EVERY.length())));
+      }
+      int in = schedule.lastIndexOf(" in ");
+      return in < 0
+          ? null
+          : CronTicks.of(
+              job, schedule.substring(0, in), ZoneId.of(schedule.substring(in + " in ".length())));
+    } catch (DateTimeException | ArithmeticException | InvalidArgumentException foreign) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the first tick in {@code (from, to]} that {@code other} also has, or null. Gives up
+   * after {@link #MAX_COUNTED} misses.
+   */
+  default @Nullable Instant firstShared(Ticks other, Instant from, Instant to) {
+    Instant tick = after(from);
+    for (int i = 0; i < MAX_COUNTED && !tick.isAfter(to); i++) {
+      Instant theirs = other.after(tick.minusMillis(1));
+      if (theirs.equals(tick)) {
+        return tick;
+      }
+      tick = after(theirs.minusMillis(1));
+    }
+    return null;
   }
 
   /** Counts the ticks in {@code (from, to]}, up to {@link #MAX_COUNTED}. */

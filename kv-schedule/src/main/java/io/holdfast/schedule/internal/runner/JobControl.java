@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param bucket the name of the bucket, which only a started scheduler creates
  */
 public record JobControl(KeyValueStore store, String bucket) {
-  /** Reads a job's state. Fails if no leader has registered the job. */
+  /** Reads a job's state. Fails if no process has registered the job. */
   public CompletableFuture<JobState> state(String job) {
     JobSpec.checkName(job);
     return open(job).thenCompose(opened -> state(opened, job)).toCompletableFuture();
@@ -64,7 +64,7 @@ public record JobControl(KeyValueStore store, String bucket) {
             + job
             + "' is unknown in bucket '"
             + bucket
-            + "': check the name, or wait until a process that defines it becomes the leader");
+            + "': check the name, or start a process that defines it");
   }
 
   private static CompletionStage<Void> change(

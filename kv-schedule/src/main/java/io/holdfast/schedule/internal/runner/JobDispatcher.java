@@ -94,7 +94,7 @@ public final class JobDispatcher implements TermListener {
         } else {
           lead(term);
         }
-        runners.forEach(JobRunner::check);
+        runners.check();
       }
     };
   }

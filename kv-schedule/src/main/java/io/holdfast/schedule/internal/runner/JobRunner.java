@@ -59,6 +59,11 @@ final class JobRunner {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   private JobSpec job;
+
+  /** When the job was defined here, until the store has been seen to have that schedule. */
+  private @Nullable Instant added;
+
+  private final MissedTicks missed = new MissedTicks();
   private final String owner;
   private final UnaryOperator<Callable<Boolean>> taskWrapper;
   private final Scheduler scheduler;
@@ -105,9 +110,15 @@ final class JobRunner {
   private @Nullable Run unrecorded;
 
   JobRunner(
-      JobSpec job, LocksOptions options, Mailbox mailbox, RunSlots slots, JobListener events) {
+      JobSpec job,
+      Instant added,
+      LocksOptions options,
+      Mailbox mailbox,
+      RunSlots slots,
+      JobListener events) {
     this.slots = slots;
     this.job = job;
+    this.added = added;
     this.owner = options.owner();
     this.taskWrapper = options.taskWrapper();
     this.scheduler = options.scheduler();
@@ -161,11 +172,33 @@ final class JobRunner {
   }
 
   /** Continues a job that is being removed, with a new definition. */
-  void redefine(JobSpec changed) {
+  void redefine(JobSpec changed, Instant time) {
+    added = time;
     job = changed;
     whenRemoved = null;
     withdrawing = false;
     wake();
+  }
+
+  /** Returns the definition, or null if the job is being removed. */
+  @Nullable JobSpec definition() {
+    return whenRemoved == null ? job : null;
+  }
+
+  /** Returns when the job was added, or null if the store has had its schedule since. */
+  @Nullable Instant added() {
+    return added;
+  }
+
+  /** Once the job is registered, the time it was added must not revive ticks that are forgotten. */
+  void observe(JobState state) {
+    if (state.hasSchedule(job.ticks())) {
+      added = null;
+    }
+  }
+
+  boolean isOwner() {
+    return term != null;
   }
 
   /** Continues from the stored state, whatever an error has interrupted. */
@@ -292,6 +325,8 @@ final class JobRunner {
   }
 
   private void act(JobTerm now, JobState state) {
+    observe(state);
+    missed.log(job, state, now.epoch());
     if (running != null) {
       supervise(now, running, state);
       return;
@@ -302,7 +337,7 @@ final class JobRunner {
     }
     unrecorded = null;
     Instant time = scheduler.clock().wallTime();
-    var step = new Planner(job, now.epoch(), owner).next(state, time);
+    var step = new Planner(job, now.epoch(), owner, added).next(state, time);
     boolean recorded = step instanceof Planner.Step.Start;
     boolean keepsPromise = promised && recorded && !halted && !state.hasRival(true);
     promised = false;
@@ -317,6 +352,7 @@ final class JobRunner {
     } else if (slots.take(this)) {
       take(step, now, state, time);
     } else {
+      missed.because("this process had reached maxConcurrentRuns");
       schedulePoll(MAX_POLL_INTERVAL);
     }
   }
@@ -342,6 +378,7 @@ final class JobRunner {
     if (step instanceof Planner.Step.Start start && now.valid().getAsBoolean()) {
       start(now, start.run());
     } else if (step instanceof Planner.Step.Wait wait) {
+      missed.caughtUp();
       warnOnClockSkew(state.newest(), time);
       schedulePoll(dirty ? Duration.ZERO : until(wait.until(), time));
     } else {
@@ -359,6 +396,7 @@ final class JobRunner {
       skippedEarly += skipped;
       report(() -> events.skipped(skipped));
       if (!overranBefore && active.isOverrunning()) {
+        missed.because("its previous run was still active");
         report(events::overran);
       }
     }
@@ -445,6 +483,7 @@ final class JobRunner {
 
   private void start(JobTerm now, Run run) {
     skippedEarly = 0;
+    missed.caughtUp();
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
     var authority =
         new RunAuthority(

@@ -1,15 +1,19 @@
 package io.holdfast.schedule.internal.runner;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobSpec;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +26,17 @@ public final class JobRunners {
   private final RunSlots slots = new RunSlots();
   private final LocksOptions options;
   private final Mailbox mailbox;
+  private final JobRegistrar registrar;
   private Function<String, @Nullable JobTerm> terms = job -> null;
   private boolean draining;
 
-  public JobRunners(LocksOptions options, Mailbox mailbox) {
+  /**
+   * Creates an empty set.
+   *
+   * @param open opens the jobs bucket
+   */
+  public JobRunners(Supplier<CompletionStage<Bucket>> open, LocksOptions options, Mailbox mailbox) {
+    this.registrar = new JobRegistrar(open, runners, options, mailbox);
     this.options = options;
     this.mailbox = mailbox;
   }
@@ -42,19 +53,21 @@ public final class JobRunners {
   public void add(JobSpec job) {
     // The caller sees a registry's refusal. An earlier removal may still delete these meters.
     var unused = listener(job);
+    Instant now = options.scheduler().clock().wallTime();
     mailbox.execute(
         () -> {
           JobRunner present = runners.get(job.name());
           if (present != null) {
-            present.redefine(job);
+            present.redefine(job, now);
           } else if (!draining) {
-            var runner = new JobRunner(job, options, mailbox, slots, listener(job));
+            var runner = new JobRunner(job, now, options, mailbox, slots, listener(job));
             runners.put(job.name(), runner);
             JobTerm term = terms.apply(job.name());
             if (term != null) {
               runner.lead(term);
             }
           }
+          registrar.changed(job.name());
         });
   }
 
@@ -63,7 +76,18 @@ public final class JobRunners {
   }
 
   public void remove(String job) {
-    mailbox.execute(() -> with(job, runner -> runner.remove(() -> runners.remove(job))));
+    mailbox.execute(() -> with(job, runner -> runner.remove(() -> removed(job))));
+  }
+
+  private void removed(String job) {
+    runners.remove(job);
+    registrar.changed(job);
+  }
+
+  /** Does whatever is overdue. */
+  void check() {
+    forEach(JobRunner::check);
+    registrar.advance();
   }
 
   @Nullable JobRunner get(String job) {
@@ -88,7 +112,11 @@ public final class JobRunners {
    * @param locks provides the drain locks of active runs
    */
   public CompletableFuture<Void> drain(Locks locks) {
-    mailbox.run(() -> draining = true);
+    mailbox.run(
+        () -> {
+          draining = true;
+          registrar.stop();
+        });
     return all(runner -> runner.drain(locks));
   }
 

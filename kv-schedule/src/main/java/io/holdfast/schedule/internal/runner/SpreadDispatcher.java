@@ -187,6 +187,6 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
 
   @Override
   public void check() {
-    runners.forEach(JobRunner::check);
+    runners.check();
   }
 }

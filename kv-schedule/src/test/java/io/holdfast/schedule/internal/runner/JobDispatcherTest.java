@@ -26,7 +26,7 @@ class JobDispatcherTest {
     var duties =
         new JobDispatcher(
             () -> CompletableFuture.failedStage(new UnavailableException("planted")),
-            new JobRunners(options, supervisor.mailbox()),
+            new JobRunners(CompletableFuture::new, options, supervisor.mailbox()),
             options,
             supervisor);
     Elections.on(InMemoryStore.open(time), options)

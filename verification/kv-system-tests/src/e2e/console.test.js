@@ -40,13 +40,13 @@ test('follows a lock from the command line, and shows its name as text', async (
 
 test('escapes direction overrides and control characters', async () => {
   const holder = client('lock', 'rtl\u202egnp.exe', '--', 'sleep', '600');
-  await client('kv', 'put', 'settings', 'banner', 'one\ntwo\u001b[31m').exits(0);
+  await client('kv', 'put', 'settings', 'banner', 'one\r\ntwo\u202e').exits(0);
   await page.follow('Locks');
   await page.shows('rtl\\u202egnp.exe');
   await holder.stop('SIGTERM');
   await page.follow('Keys');
-  await page.shows('two\\u001b[31m');
-  assert.equal(await page.locator('code', {hasText: 'two\\u001b'}).textContent(), 'one\ntwo\\u001b[31m');
+  await page.shows('two\\u202e');
+  assert.equal(await page.locator('code', {hasText: 'two\\u202e'}).textContent(), 'one\\r\ntwo\\u202e');
 });
 
 test('shows leaders and job runs', async () => {

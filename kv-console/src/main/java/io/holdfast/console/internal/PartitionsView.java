@@ -1,7 +1,9 @@
 package io.holdfast.console.internal;
 
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Partitions.Owner;
 import io.holdfast.election.internal.partition.PartitionReport;
+import io.holdfast.election.internal.partition.Trouble;
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.json.JsonBody;
 import java.time.Instant;
@@ -17,6 +19,12 @@ final class PartitionsView {
   private record Line(PartitionReport set, PartitionReport.Row partition) {
     String name() {
       return set.set() + "/" + partition.name();
+    }
+
+    /** Returns the cause of its trouble, or else its state. */
+    String condition() {
+      Trouble trouble = partition.trouble();
+      return trouble == null ? partition.state().id() : trouble.cause().id();
     }
   }
 
@@ -34,14 +42,15 @@ final class PartitionsView {
             .flatMap(set -> set.partitions().stream().map(partition -> new Line(set, partition)))
             .filter(line -> query.matches(line.name()))
             .sorted(
-                Comparator.comparing((Line line) -> line.partition.owner() != null)
+                Comparator.comparing((Line line) -> line.partition.trouble() == null)
+                    .thenComparing(line -> line.partition.owner() != null)
                     .thenComparing(line -> line.partition.state() == PartitionReport.State.OWNED))
             .toList();
     var states = new HashMap<String, Long>();
     var owners = new HashMap<String, Long>();
     var labels = new HashMap<String, String>();
     for (Line line : lines) {
-      states.merge(line.partition.state().id(), 1L, Long::sum);
+      states.merge(line.condition(), 1L, Long::sum);
       Owner owner = line.partition.owner();
       if (owner != null) {
         owners.merge(owner.label(), 1L, Long::sum);
@@ -76,6 +85,10 @@ final class PartitionsView {
         .text("state", line.partition.state().id())
         .text("assignee", line.partition.assignee())
         .text("assigneeOwner", labels.getOrDefault(line.partition.assignee(), ""));
+    Trouble trouble = line.partition.trouble();
+    if (trouble != null) {
+      row.text("problem", trouble.cause().id()).text("reason", Problems.message(trouble.reason()));
+    }
     Owner owner = line.partition.owner();
     if (owner != null) {
       row.text("member", owner.member())

@@ -6,6 +6,7 @@ const STATES = {
   moving: ['warn', 'moving'],
   reserved: ['warn', 'waiting for a restart'],
   unowned: ['bad', 'no owner'],
+  stalled: ['warn', 'stalled'],
 };
 
 const state = id => badge(...STATES[id] ?? ['bad', id]);
@@ -22,7 +23,7 @@ export async function partitions(route, load) {
       summary('By owner', page.owners, muted, page.ownerCount - page.owners.length)),
     paged(route, page, 'No partition is assigned.', {
       Partition: row => [h('span', {}, row.name), !route.bucket && muted(` in ${row.bucket}`)],
-      State: row => state(row.state),
+      State: row => [state(row.problem ?? row.state), row.reason && h('div', {}, muted(row.reason))],
       Owner: row => row.member && [row.owner, muted(` ${row.member}`)],
       'Assigned to': row => row.assignee !== row.member && [row.assigneeOwner, muted(` ${row.assignee}`)],
       Token: row => row.token && h('code', {class: 'token'}, row.token),

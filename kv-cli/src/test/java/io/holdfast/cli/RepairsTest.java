@@ -33,8 +33,8 @@ class RepairsTest {
   }
 
   @Test
-  void shouldDocumentEveryProblemKindInTheConsoleGuide() throws Exception {
-    String page = Files.readString(Path.of("../docs/operations/console.md"));
+  void shouldDocumentEveryProblemKindInTheManual() throws Exception {
+    String page = Files.readString(Path.of("../docs/reference/problems.md"));
     var undocumented = EnumSet.allOf(Kind.class);
     undocumented.removeIf(kind -> page.contains("\n| `" + kind.id() + "` | "));
     assertEquals(Set.of(), undocumented);

@@ -299,7 +299,12 @@ class StatusCommandTest {
     }
     try (var jobs = Jobs.on(status.store())) {
       jobs.start(Job.every("other", Duration.ofDays(36_500), run -> {}));
-      Eventually.until(LONG, "a leader", () -> jobs.statuses().size() == 2);
+      Eventually.until(
+          LONG,
+          "a leader",
+          () ->
+              jobs.statuses().size() == 2
+                  && status.store().bucket(Jobs.BUCKET).get("lock.jobs").isPresent());
 
       Problem overdue = problemsInTwoDays().get(0);
       assertEquals(Kind.JOB_OVERDUE, overdue.kind());

@@ -175,9 +175,18 @@ class JsonPageTest {
   private Map<String, Set<String>> jobCommands(HoldfastNode node) throws Exception {
     var printed = new HashMap<String, Set<String>>();
     String url = node.url().orElseThrow();
-    try (var jobs = Jobs.on(node.store())) {
+    try (var jobs = Jobs.on(node.store());
+        var other = Jobs.on(node.store())) {
       jobs.start(Job.every("j", Duration.ofDays(300), run -> {}));
-      Eventually.until(LONG, "a leader", () -> !jobs.statuses().isEmpty());
+      Eventually.until(
+          LONG,
+          "a leader",
+          () ->
+              !jobs.statuses().isEmpty()
+                  && node.store().bucket(Jobs.BUCKET).get("lock.jobs").isPresent());
+      other.start(Job.every("j", Duration.ofDays(600), run -> {}));
+      Eventually.until(
+          LONG, "the other schedule", () -> on(url, "job", "ls").contains("other_schedule"));
       printed.put("job ls", on(url, "job", "ls"));
       printed.put("job status", on(url, "job", "status", "j"));
       printed.put("job pause", on(url, "job", "pause", "j"));

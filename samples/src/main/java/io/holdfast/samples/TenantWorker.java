@@ -23,26 +23,25 @@ public final class TenantWorker {
             Partitions.on(
                 store, options -> options.owner(args[1]).leaseTtl(Duration.ofSeconds(5)))) {
       var counters = new FencedBucket(store.bucket(COUNTERS));
-      partitions.of("sample-tenants", TENANTS).run((tenant, hold) -> count(counters, tenant, hold));
+      partitions
+          .of("sample-tenants", TENANTS)
+          .repeat((tenant, hold) -> countOnce(counters, tenant, hold));
       System.in.readAllBytes();
     }
   }
 
-  /** Keeps the count in memory, so a second writer would overwrite updates without the fence. */
-  private static void count(FencedBucket counters, String tenant, Hold hold)
+  /** Does one batch. The store refuses the write if a later owner has already written. */
+  private static boolean countOnce(FencedBucket counters, String tenant, Hold hold)
       throws InterruptedException {
     long[] count = {0};
     counters.update(
         tenant,
         hold.token(),
         stored -> {
-          count[0] = stored.map(entry -> Long.parseLong(entry.value().utf8())).orElse(0L);
+          count[0] = stored.map(entry -> Long.parseLong(entry.value().utf8())).orElse(0L) + 1;
           return Bytes.utf8(Long.toString(count[0]));
         });
-    while (true) {
-      counters.put(tenant, hold.token(), Bytes.utf8(Long.toString(++count[0])));
-      System.out.println(tenant + " " + count[0]);
-      Thread.sleep(500); // Throws when the tenant moves or is lost.
-    }
+    System.out.println(tenant + " " + count[0]);
+    return false; // There is nothing more to do, so the next call follows a pause.
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.election.internal.partition;
 
-
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.time.Duration;

@@ -50,6 +50,20 @@ final class CommandTree {
   /** The options that every command inherits. */
   static final class GlobalOptions {
     @Option(
+        names = {"-h", "--help"},
+        usageHelp = true,
+        scope = ScopeType.INHERIT,
+        description = "Show this help message and exit.")
+    boolean help;
+
+    @Option(
+        names = {"-V", "--version"},
+        versionHelp = true,
+        scope = ScopeType.INHERIT,
+        description = "Print version information and exit.")
+    boolean version;
+
+    @Option(
         names = "--stacktrace",
         scope = ScopeType.INHERIT,
         description = "Show the stack trace of an error.")

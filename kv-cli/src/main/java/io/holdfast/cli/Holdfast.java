@@ -21,6 +21,7 @@ import io.holdfast.cli.server.HashCommand;
 import io.holdfast.cli.server.ServerCommand;
 import io.holdfast.cli.settings.ConfigCommand;
 import io.holdfast.cli.status.StatusCommand;
+import io.holdfast.cli.support.CommandGroup;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.IntegerConverters;
@@ -42,10 +43,8 @@ import picocli.CommandLine.Command;
  */
 @Command(
     name = "holdfast",
-    mixinStandardHelpOptions = true,
     versionProvider = VersionText.class,
     description = "Distributed locks, leader election and live configuration.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ServerCommand.class,
       StatusCommand.class,
@@ -89,10 +88,8 @@ import picocli.CommandLine.Command;
       "Duration format: 250ms, 5s, 2m, 1h, 7d. Size format: 500, 64k, 256m, 1g.",
       "%n'holdfast help COMMAND' shows every option, as in 'holdfast help kv put'."
     })
-public final class Holdfast implements Runnable {
+public final class Holdfast extends CommandGroup {
   @CommandLine.Mixin CommandTree.GlobalOptions global;
-
-  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
 
   private Holdfast() {}
 
@@ -125,12 +122,6 @@ public final class Holdfast implements Runnable {
     line.setStopAtPositional(false);
     line.setExecutionExceptionHandler(new FailureHandler(global));
     return line.execute(args);
-  }
-
-  /** Reports that a subcommand is required. */
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "holdfast needs a command");
   }
 
   private static int report(Exception failure, CommandLine command, boolean stackTrace) {

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Prints the same as {@code --version}. */
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version.")
+@Command(name = "version", description = "Print the version.")
 final class VersionCommand implements Runnable {
   @Spec private CommandSpec spec;
 

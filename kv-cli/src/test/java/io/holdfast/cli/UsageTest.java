@@ -42,7 +42,7 @@ class UsageTest {
       delimiter = '|',
       value = {
         "kv put settings | missing required parameters: 'KEY', 'VALUE' | holdfast help kv put",
-        "kv | kv needs a command | holdfast help kv",
+        "kv | holdfast kv needs a command | holdfast help kv",
         "'' | holdfast needs a command | holdfast help",
         "lock | lock needs the name of a lock | holdfast help lock",
         "lock a ls | use: holdfast lock NAME -- ls | holdfast help lock ls",

@@ -2,12 +2,12 @@ package io.holdfast.cli.admin;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 /** Downloads a backup. */
 @Command(
     name = "backup",
-    mixinStandardHelpOptions = true,
     description = "Save a consistent copy of a running server or cluster.",
     footer =
         "%nThe file contains every bucket, unencrypted. A restricted user needs permission"
@@ -47,9 +46,7 @@ public final class BackupCommand implements Callable<Integer> {
               .formatted(file, PlainReason.of(e)),
           e);
     }
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("file", file.toString());
-    fields.put("bytes", bytes);
+    var fields = Fields.of("file", file.toString()).and("bytes", bytes);
     spec.commandLine()
         .getOut()
         .println(json ? Json.line(fields) : "saved " + bytes + " bytes to " + file);

@@ -2,6 +2,7 @@ package io.holdfast.cli.admin;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.SizeConverter;
 import io.holdfast.kv.InvalidArgumentException;
@@ -10,7 +11,6 @@ import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.kv.watch.StateUsage;
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +27,6 @@ import picocli.CommandLine.TypeConversionException;
 /** Shows or changes the memory quota. */
 @Command(
     name = "quota",
-    mixinStandardHelpOptions = true,
     description = "Show or change the memory quota of a running server or cluster.")
 public final class QuotaCommand implements Callable<Integer> {
   /** Catches a forgotten unit, which would block all growth. */
@@ -113,11 +112,10 @@ public final class QuotaCommand implements Callable<Integer> {
   }
 
   private static String json(QuotaStatus status) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("used", status.used());
-    fields.put("quota", status.quota());
-    fields.put("default", status.isDefault());
-    fields.put("heap", status.heap());
-    return Json.line(fields);
+    return Json.line(
+        Fields.of("used", status.used())
+            .and("quota", status.quota())
+            .and("default", status.isDefault())
+            .and("heap", status.heap()));
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.cli.admin;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.UnavailableException;
@@ -15,7 +16,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -131,8 +131,7 @@ abstract class RebuildCommand implements Callable<Integer> {
   }
 
   private String json(Optional<RecoveryReport> result) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("directory", data.toString());
+    var fields = Fields.of("directory", data.toString());
     result.ifPresent(
         report -> {
           fields.put("buckets", report.buckets());
@@ -140,7 +139,7 @@ abstract class RebuildCommand implements Callable<Integer> {
           fields.put("last_write", report.lastWrite().toString());
           fields.put("token_floor", report.tokenFloor().toString());
           fields.put("lock_delay_ms", report.lockDelay().toMillis());
-          var delays = new LinkedHashMap<String, Object>();
+          var delays = new Fields();
           report.bucketDelays().forEach((bucket, delay) -> delays.put(bucket, delay.toMillis()));
           fields.put("bucket_delays_ms", delays);
         });

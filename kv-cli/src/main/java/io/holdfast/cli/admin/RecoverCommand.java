@@ -16,7 +16,6 @@ import picocli.CommandLine.Option;
 /** Turns one node's directory into a new store. */
 @Command(
     name = "recover",
-    mixinStandardHelpOptions = true,
     description = "Turn a surviving or copied data directory into a new cluster.",
     footer =
         "%nUse this after a majority of the nodes is lost for good. Stop all nodes first, and"

@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
 /** Creates a data directory from a backup. */
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
     description = "Create a data directory from a backup.",
     footer =
         "%nStop all nodes of the old store first. DIR must be new or empty. Start it standalone,"

@@ -28,7 +28,6 @@ import picocli.CommandLine.Spec;
 /** Runs an {@link Agent} until the process is signalled. */
 @Command(
     name = "agent",
-    mixinStandardHelpOptions = true,
     description = "Serve locks, elections, groups and settings to local programs over HTTP.",
     footer = {
       "%nA caller acquires a lock, renews it within its TTL, and releases it:",

@@ -1,11 +1,11 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.Hold;
 import io.holdfast.net.http.internal.Exchange;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,12 +121,10 @@ final class HoldStream {
 
   private static Map<String, Object> event(
       String event, Hold held, long safeNanos, long deadlineNanos) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("event", event);
-    fields.put("token", held.token().toString());
-    fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safeNanos));
-    fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(deadlineNanos));
-    return fields;
+    return Fields.of("event", event)
+        .and("token", held.token().toString())
+        .and("safe_ms", TimeUnit.NANOSECONDS.toMillis(safeNanos))
+        .and("deadline_ms", TimeUnit.NANOSECONDS.toMillis(deadlineNanos));
   }
 
   private void sendLost(Hold held, String reason) {

@@ -1,11 +1,11 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.internal.Exchange;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -186,8 +186,7 @@ final class TimedHold {
     timer.cancel();
     timer = loop.after(Duration.ofNanos(left), this::expire);
 
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("id", id);
+    var fields = Fields.of("id", id);
     fields.putAll(held.fields());
     fields.put("ttl_ms", request.ttl().toMillis());
     fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safe));

@@ -1,5 +1,6 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigView;
@@ -12,7 +13,6 @@ import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +47,7 @@ final class Topics {
   }
 
   private static Map<String, Object> holder(String name, Optional<LockStatus.Holder> holder) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", name);
-    fields.put("held", holder.isPresent());
+    var fields = Fields.of("name", name).and("held", holder.isPresent());
     holder.ifPresent(
         found -> {
           fields.put("token", found.token().toString());
@@ -65,16 +63,11 @@ final class Topics {
   }
 
   private static Map<String, Object> members(String name, List<Group.Member> members) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", name);
-    fields.put("members", members.stream().map(Topics::member).toList());
-    return fields;
+    return Fields.of("name", name).and("members", members.stream().map(Topics::member).toList());
   }
 
   private static Map<String, Object> member(Group.Member member) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("member", member.id());
-    fields.put("owner", member.owner());
+    var fields = Fields.of("member", member.id()).and("owner", member.owner());
     Json.putValue(fields, member.value());
     return fields;
   }
@@ -114,10 +107,8 @@ final class Topics {
     ConfigSnapshot snapshot = view.snapshot();
     var values = new TreeMap<String, String>();
     snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", bucket);
-    fields.put("current", view.state() == ConfigView.State.CURRENT);
-    fields.put("values", values);
-    return fields;
+    return Fields.of("name", bucket)
+        .and("current", view.state() == ConfigView.State.CURRENT)
+        .and("values", values);
   }
 }

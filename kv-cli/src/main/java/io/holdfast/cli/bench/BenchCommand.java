@@ -39,7 +39,6 @@ import picocli.CommandLine.Spec;
 /** Benchmarks servers through their standard client libraries. */
 @Command(
     name = "bench",
-    mixinStandardHelpOptions = true,
     description = {
       "Benchmark a server through unmodified NATS clients.",
       "Without --url, starts a durable server in a temporary directory and removes it afterwards."

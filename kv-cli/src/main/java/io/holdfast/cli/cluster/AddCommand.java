@@ -11,7 +11,6 @@ import picocli.CommandLine.Parameters;
 /** Adds a node. */
 @Command(
     name = "add",
-    mixinStandardHelpOptions = true,
     description = "Add a node to the cluster and print its join token.",
     footer = {
       "%nStart the node on an empty directory with 'holdfast server --node NODE --join"

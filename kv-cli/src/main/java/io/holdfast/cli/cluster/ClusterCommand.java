@@ -12,20 +12,18 @@ import io.holdfast.cli.cluster.local.KillCommand;
 import io.holdfast.cli.cluster.local.RestartCommand;
 import io.holdfast.cli.cluster.local.StartCommand;
 import io.holdfast.cli.cluster.local.StopCommand;
+import io.holdfast.cli.support.CommandGroup;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Shows and changes a cluster. */
 @Command(
     name = "cluster",
-    mixinStandardHelpOptions = true,
     description = "Set up a secured cluster, change a cluster's members, or run a trial cluster.",
     modelTransformer = ClusterCommand.GroupedHelp.class,
     commandListHeading = "",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       InitCommand.class,
       RenewCommand.class,
@@ -43,16 +41,9 @@ import picocli.CommandLine.Spec;
       RestartCommand.class,
       KillCommand.class,
     })
-public final class ClusterCommand implements Runnable {
-  @Spec private CommandSpec spec;
+public final class ClusterCommand extends CommandGroup {
 
   private ClusterCommand() {}
-
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(
-        spec.commandLine(), "holdfast cluster needs a command");
-  }
 
   /** Lists the commands under a heading for each purpose. */
   static final class GroupedHelp implements CommandLine.IModelTransformer {

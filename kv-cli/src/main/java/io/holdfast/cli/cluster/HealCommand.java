@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 /** Replaces a lost node. */
 @Command(
     name = "heal",
-    mixinStandardHelpOptions = true,
     description =
         "Replace a node whose data directory is lost or damaged, and print the join token"
             + " for its replacement.",

@@ -1,8 +1,8 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import picocli.CommandLine.Parameters;
 
 /** A command on one node of a cluster. */
@@ -16,10 +16,7 @@ abstract class NodeCommand<T> extends AdminCommand<T> {
 
   /** Prints the node's name and one result field as JSON. */
   final void printJson(String field, Object outcome, PrintWriter out) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("node", node);
-    fields.put(field, outcome);
-    out.println(Json.line(fields));
+    out.println(Json.line(Fields.of("node", node).and(field, outcome)));
     out.flush();
   }
 }

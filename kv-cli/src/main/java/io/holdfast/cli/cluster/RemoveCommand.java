@@ -10,7 +10,6 @@ import picocli.CommandLine.Mixin;
 /** Removes a node. */
 @Command(
     name = "remove",
-    mixinStandardHelpOptions = true,
     description = {
       "Remove a node from the cluster.",
       "The node may be down. If it is running, stop it only after this command has returned."

@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.kv.UnavailableException;
@@ -8,7 +9,6 @@ import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -17,10 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Shows the role and progress of each node. */
-@Command(
-    name = "status",
-    mixinStandardHelpOptions = true,
-    description = "Show each node's role and whether it is reachable.")
+@Command(name = "status", description = "Show each node's role and whether it is reachable.")
 final class StatusCommand extends AdminCommand<ClusterStatus> {
   private static final Table NODES = new Table(" ", 16, 24, 9);
 
@@ -110,27 +107,23 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   }
 
   private static Map<String, Object> fields(ClusterStatus status) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("cluster", status.cluster());
-    fields.put("term", status.term());
-    fields.put("version", status.version());
-    fields.put("nodes", status.nodes().stream().map(StatusCommand::fields).toList());
-    return fields;
+    return Fields.of("cluster", status.cluster())
+        .and("term", status.term())
+        .and("version", status.version())
+        .and("nodes", status.nodes().stream().map(StatusCommand::fields).toList());
   }
 
   private static Map<String, Object> fields(NodeStatus node) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", node.name());
-    fields.put("number", node.number());
-    fields.put("incarnation", node.incarnation());
-    fields.put("address", node.address());
-    fields.put("role", role(node));
-    fields.put("answers", node.answers());
-    fields.put("ready", node.ready());
-    fields.put("slow_disk", node.slowDisk());
-    fields.put("applied", node.applied());
-    fields.put("release", node.release());
-    fields.put("clients", node.clients());
-    return fields;
+    return Fields.of("name", node.name())
+        .and("number", node.number())
+        .and("incarnation", node.incarnation())
+        .and("address", node.address())
+        .and("role", role(node))
+        .and("answers", node.answers())
+        .and("ready", node.ready())
+        .and("slow_disk", node.slowDisk())
+        .and("applied", node.applied())
+        .and("release", node.release())
+        .and("clients", node.clients());
   }
 }

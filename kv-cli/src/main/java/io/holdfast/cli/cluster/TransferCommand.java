@@ -6,10 +6,7 @@ import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
 /** Transfers Raft leadership to a node. */
-@Command(
-    name = "transfer",
-    mixinStandardHelpOptions = true,
-    description = "Transfer leadership to a node.")
+@Command(name = "transfer", description = "Transfer leadership to a node.")
 final class TransferCommand extends NodeCommand<Void> {
   @Override
   CompletionStage<Void> request(ClusterControl cluster) {

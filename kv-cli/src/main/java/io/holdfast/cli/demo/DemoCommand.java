@@ -17,7 +17,6 @@ import picocli.CommandLine.Spec;
 /** Demonstrates locks, live configuration and jobs with real processes and crashes. */
 @Command(
     name = "demo",
-    mixinStandardHelpOptions = true,
     description = {
       "Demonstrate several processes sharing a mutex through a durable server or cluster.",
       "Kills a worker while it holds the mutex, then kills the server (or the cluster's"

@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 /** Examines the data directory of a server that is not running. */
 @Command(
     name = "doctor",
-    mixinStandardHelpOptions = true,
     description = "Check the data directory of a stopped server, without modifying it.",
     footer = "%nExits with 0 if a server can start on the directory, otherwise 7.")
 public final class DoctorCommand implements Callable<Integer> {

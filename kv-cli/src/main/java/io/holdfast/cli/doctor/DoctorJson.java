@@ -1,10 +1,10 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.raft.storage.DirectoryReport;
 import io.holdfast.raft.storage.DirectoryReport.SegmentReport;
 import io.holdfast.raft.storage.DirectoryReport.SnapshotReport;
 import io.holdfast.raft.storage.Finding;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ final class DoctorJson {
   private DoctorJson() {}
 
   static Map<String, Object> of(DirectoryReport report) {
-    var all = new LinkedHashMap<String, Object>();
+    var all = new Fields();
     all.put("directory", report.root().toString());
     all.put("healthy", report.healthy());
     all.put("member", report.member());
@@ -36,33 +36,27 @@ final class DoctorJson {
   }
 
   private static Map<String, Object> of(SegmentReport segment) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("file", segment.file().toString());
-    fields.put("format", segment.format());
-    fields.put("bytes", segment.bytes());
-    fields.put("used", segment.usedBytes());
-    fields.put("first", segment.firstRecord());
-    fields.put("last", segment.lastRecord());
-    fields.put("sealed", segment.sealed());
-    return fields;
+    return Fields.of("file", segment.file().toString())
+        .and("format", segment.format())
+        .and("bytes", segment.bytes())
+        .and("used", segment.usedBytes())
+        .and("first", segment.firstRecord())
+        .and("last", segment.lastRecord())
+        .and("sealed", segment.sealed());
   }
 
   private static Map<String, Object> of(SnapshotReport snapshot) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("file", snapshot.file().toString());
-    fields.put("format", snapshot.format());
-    fields.put("bytes", snapshot.bytes());
-    fields.put("last", snapshot.lastRecord());
-    fields.put("term", snapshot.term());
-    return fields;
+    return Fields.of("file", snapshot.file().toString())
+        .and("format", snapshot.format())
+        .and("bytes", snapshot.bytes())
+        .and("last", snapshot.lastRecord())
+        .and("term", snapshot.term());
   }
 
   private static Map<String, Object> of(Finding finding) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("severity", finding.severity().name().toLowerCase(Locale.ROOT));
-    fields.put("file", finding.file().toString());
-    fields.put("offset", finding.offset());
-    fields.put("what", finding.what());
-    return fields;
+    return Fields.of("severity", finding.severity().name().toLowerCase(Locale.ROOT))
+        .and("file", finding.file().toString())
+        .and("offset", finding.offset())
+        .and("what", finding.what());
   }
 }

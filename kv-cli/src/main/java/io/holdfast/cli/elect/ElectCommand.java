@@ -33,7 +33,6 @@ import picocli.CommandLine.Spec;
 /** Runs a command while this process is the leader, and groups the election subcommands. */
 @Command(
     name = "elect",
-    mixinStandardHelpOptions = true,
     customSynopsis = {
       "holdfast elect [OPTIONS] NAME -- COMMAND...",
       "       holdfast elect ls|observe|resign ..."

@@ -2,6 +2,7 @@ package io.holdfast.cli.elect;
 
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
@@ -10,7 +11,6 @@ import io.holdfast.kv.Entry;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "ls",
     aliases = "list",
-    mixinStandardHelpOptions = true,
     description = "List elections that have a leader or candidates.")
 final class LsCommand extends InspectCommand {
   LsCommand() {
@@ -37,8 +36,7 @@ final class LsCommand extends InspectCommand {
   }
 
   private static String json(LockStatus status) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("election", status.name());
+    var fields = Fields.of("election", status.name());
     status.holder().ifPresent(leader -> LeaderFormat.put(fields, leader));
     fields.put("candidates", status.waiters().stream().map(LockStatus.Waiter::owner).toList());
     return Json.line(fields);

@@ -2,13 +2,13 @@ package io.holdfast.cli.elect;
 
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.election.Elections;
 import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
-import java.util.LinkedHashMap;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Prints the current leader and every change of leader. */
 @Command(
     name = "observe",
-    mixinStandardHelpOptions = true,
     description = "Print the current leader and every change, until interrupted.")
 final class ObserveCommand extends InspectCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the election.")
@@ -52,16 +51,14 @@ final class ObserveCommand extends InspectCommand {
 
     @Override
     public void onHolder(LockStatus.Holder leader) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("election", name);
+      var fields = Fields.of("election", name);
       LeaderFormat.put(fields, leader);
       print(json() ? Json.line(fields) : LeaderFormat.text(leader));
     }
 
     @Override
     public void onFree() {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("election", name);
+      var fields = Fields.of("election", name);
       print(json() ? Json.line(fields) : "no leader");
     }
 

@@ -3,11 +3,11 @@ package io.holdfast.cli.elect;
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.Confirmation;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.election.Elections;
 import io.holdfast.locks.Locks;
-import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 /** Forces an election's leader to resign. */
 @Command(
     name = "resign",
-    mixinStandardHelpOptions = true,
     description = {
       "Force the leader to resign. The longest-waiting candidate takes over.",
       "The old leader is notified only afterwards. Until then, only fencing with the"
@@ -36,7 +35,7 @@ final class ResignCommand extends InspectCommand {
     confirmation.ask("Force the leader of '" + name + "' to resign?");
     var leader = evict(locks, "leads election", name);
     if (json()) {
-      var fields = new LinkedHashMap<String, Object>();
+      var fields = new Fields();
       fields.put("election", name);
       fields.put("resigned", leader.owner());
       fields.put("epoch", leader.token().toString());

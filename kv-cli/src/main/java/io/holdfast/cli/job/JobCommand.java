@@ -1,17 +1,13 @@
 package io.holdfast.cli.job;
 
+import io.holdfast.cli.support.CommandGroup;
 import io.holdfast.cli.support.HelpCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Groups the commands for scheduled jobs. */
 @Command(
     name = "job",
-    mixinStandardHelpOptions = true,
     description = "Inspect, trigger, pause, resume and forget scheduled jobs.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LsCommand.class,
       StatusCommand.class,
@@ -21,11 +17,4 @@ import picocli.CommandLine.Spec;
       RmCommand.class,
       HelpCommand.class,
     })
-public final class JobCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "job needs a command");
-  }
-}
+public final class JobCommand extends CommandGroup {}

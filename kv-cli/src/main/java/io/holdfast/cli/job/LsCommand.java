@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "ls",
     aliases = "list",
-    mixinStandardHelpOptions = true,
     description = "List the jobs with their schedules, next ticks and latest runs.")
 final class LsCommand extends FleetCommand {
   @Override

@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 /** Pauses a job in all processes. */
 @Command(
     name = "pause",
-    mixinStandardHelpOptions = true,
     description = "Pause a job in all processes until 'resume'. An active run continues.")
 final class PauseCommand extends NamedJobCommand {
   @Override

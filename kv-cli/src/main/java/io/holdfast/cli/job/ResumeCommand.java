@@ -5,10 +5,7 @@ import io.holdfast.schedule.internal.model.JobReport;
 import picocli.CommandLine.Command;
 
 /** Resumes a paused job. */
-@Command(
-    name = "resume",
-    mixinStandardHelpOptions = true,
-    description = "Resume a paused job from its next tick.")
+@Command(name = "resume", description = "Resume a paused job from its next tick.")
 final class ResumeCommand extends NamedJobCommand {
   @Override
   void with(Jobs jobs, JobReport job) throws InterruptedException {

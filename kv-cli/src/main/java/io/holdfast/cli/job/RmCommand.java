@@ -11,7 +11,6 @@ import picocli.CommandLine.Option;
 /** Deletes what is stored about a job. */
 @Command(
     name = "rm",
-    mixinStandardHelpOptions = true,
     description = "Forget a retired job: delete its runs, its pause and a pending trigger.")
 final class RmCommand extends NamedJobCommand {
   @Mixin private Confirmation confirmation;

@@ -1,5 +1,6 @@
 package io.holdfast.cli.job;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.time.DurationText;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -100,7 +100,7 @@ final class RunFormat {
   }
 
   static Map<String, Object> fields(JobReport job) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("job", job.name());
     fields.put("bucket", job.bucket());
     fields.put("paused", job.status().paused());
@@ -119,7 +119,7 @@ final class RunFormat {
   }
 
   private static Map<String, Object> fields(Run run) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("number", run.number());
     fields.put("cause", run.cause().name().toLowerCase(Locale.ROOT));
     fields.put("outcome", run.outcome().name().toLowerCase(Locale.ROOT));

@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 /** Shows the last runs of a job. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = "Show a job's schedule, next tick and recent runs, newest first.")
 final class StatusCommand extends NamedJobCommand {
   @Override

@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 /** Requests a manual run of a job. */
 @Command(
     name = "trigger",
-    mixinStandardHelpOptions = true,
     description = {
       "Run a job once, as soon as it is idle, even if it is paused.",
       "Returns when the request is stored. Use 'holdfast job status' to see the result."

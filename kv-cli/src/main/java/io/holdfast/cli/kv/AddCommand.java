@@ -17,7 +17,6 @@ import picocli.CommandLine.Spec;
 /** Creates a bucket. */
 @Command(
     name = "add",
-    mixinStandardHelpOptions = true,
     description = "Create a bucket. Succeeds if it already exists with the same settings.")
 final class AddCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

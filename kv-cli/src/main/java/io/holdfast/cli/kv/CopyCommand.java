@@ -3,6 +3,7 @@ package io.holdfast.cli.kv;
 import io.holdfast.cli.admin.ProgressBar;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
@@ -12,7 +13,6 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.net.remote.BucketCopy;
-import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 /** Copies a bucket to another server. */
 @Command(
     name = "copy",
-    mixinStandardHelpOptions = true,
     description = {
       "Copy a bucket with its history and settings between NATS and Holdfast servers.",
       "A Holdfast target keeps the revisions. Stop the source's writers first."
@@ -102,7 +101,7 @@ final class CopyCommand implements Callable<Integer> {
 
   private int report(String target, BucketCopy.Result result) {
     result.warnings().forEach(this::warn);
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", target);
     fields.put("entries", result.entries());
     fields.put("last_revision", result.lastRevision());

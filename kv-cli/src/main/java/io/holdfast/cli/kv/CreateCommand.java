@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 /** Writes a value only if the key does not exist. */
 @Command(
     name = "create",
-    mixinStandardHelpOptions = true,
     description = "Write a value only if the key does not exist, and print its revision.")
 final class CreateCommand extends WriteCommand {
   @Override

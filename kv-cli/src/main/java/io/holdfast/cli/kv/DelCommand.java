@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "del",
     aliases = "delete",
-    mixinStandardHelpOptions = true,
     description = {
       "Delete a key but keep its history. Prints the delete marker's revision.",
       "As in NATS, this writes a marker and succeeds even if the key does not exist. Use"

@@ -16,7 +16,6 @@ import picocli.CommandLine.Spec;
 /** Changes settings of a bucket. */
 @Command(
     name = "edit",
-    mixinStandardHelpOptions = true,
     description = {
       "Change a bucket's settings. Omitted settings are unchanged.",
       "Lowering the history or a limit immediately removes excess entries, oldest first."

@@ -1,5 +1,6 @@
 package io.holdfast.cli.kv;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
@@ -41,7 +42,7 @@ record EntryPrinter(PrintWriter out, boolean json, boolean terminal) {
   }
 
   private static Map<String, Object> fields(Entry entry) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", entry.bucket().name());
     fields.put("key", entry.key());
     fields.put("revision", entry.revision());

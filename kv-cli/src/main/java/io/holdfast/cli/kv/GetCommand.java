@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** Prints the value of a key. */
 @Command(
     name = "get",
-    mixinStandardHelpOptions = true,
     description = {
       "Print the value of a key, followed by a newline.",
       "On a terminal, control characters are escaped. Use --raw for the exact bytes."

@@ -9,10 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Prints the retained history of a key, oldest first. */
-@Command(
-    name = "history",
-    mixinStandardHelpOptions = true,
-    description = "Print the history of a key, oldest first.")
+@Command(name = "history", description = "Print the history of a key, oldest first.")
 final class HistoryCommand extends BucketCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
   private String key;

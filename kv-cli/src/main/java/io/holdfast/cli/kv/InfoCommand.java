@@ -1,24 +1,20 @@
 package io.holdfast.cli.kv;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
-import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 
 /** Prints a bucket's size and settings. */
-@Command(
-    name = "info",
-    aliases = "status",
-    mixinStandardHelpOptions = true,
-    description = "Show a bucket's size and settings.")
+@Command(name = "info", aliases = "status", description = "Show a bucket's size and settings.")
 final class InfoCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var status = bucket.status();
     var config = status.config();
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", config.name());
     fields.put("keys", status.keys());
     fields.put("entries", status.entries());

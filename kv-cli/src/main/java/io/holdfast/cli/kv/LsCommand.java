@@ -2,13 +2,13 @@ package io.holdfast.cli.kv;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.KeyValueStore;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ls",
     aliases = {"list", "keys"},
-    mixinStandardHelpOptions = true,
     description = "List buckets, or the keys of one bucket.")
 final class LsCommand implements Callable<Integer> {
   private static final Table BUCKETS = new Table(" ", 32, 8, 4, 10, 6);
@@ -58,14 +57,14 @@ final class LsCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     for (BucketStatus status : store.buckets()) {
       if (json) {
-        var fields = new LinkedHashMap<String, Object>();
-        fields.put("bucket", status.config().name());
-        fields.put("keys", status.keys());
-        fields.put("entries", status.entries());
-        fields.put("bytes", status.bytes());
-        fields.put("history", status.config().history());
-        fields.put("last_revision", status.lastRevision());
-        out.println(Json.line(fields));
+        out.println(
+            Json.line(
+                Fields.of("bucket", status.config().name())
+                    .and("keys", status.keys())
+                    .and("entries", status.entries())
+                    .and("bytes", status.bytes())
+                    .and("history", status.config().history())
+                    .and("last_revision", status.lastRevision())));
       } else {
         out.println(
             BUCKETS.row(

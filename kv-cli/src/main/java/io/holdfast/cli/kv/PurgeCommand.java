@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 /** Deletes a key with its history. */
 @Command(
     name = "purge",
-    mixinStandardHelpOptions = true,
     description = {
       "Delete a key and its history. Prints the purge marker's revision.",
       "As in NATS, this writes a marker and succeeds even if the key does not exist. Use"

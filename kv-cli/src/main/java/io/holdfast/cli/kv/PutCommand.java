@@ -6,10 +6,7 @@ import io.holdfast.kv.WriteOptions;
 import picocli.CommandLine.Command;
 
 /** Writes a value unconditionally. */
-@Command(
-    name = "put",
-    mixinStandardHelpOptions = true,
-    description = "Write a value and print its revision.")
+@Command(name = "put", description = "Write a value and print its revision.")
 final class PutCommand extends WriteCommand {
   @Override
   long write(Bucket bucket, String key, Bytes value, WriteOptions options)

@@ -3,11 +3,11 @@ package io.holdfast.cli.kv;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.Confirmation;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
-import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,10 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Removes a bucket with everything in it. */
-@Command(
-    name = "rm",
-    mixinStandardHelpOptions = true,
-    description = "Remove a bucket with everything in it.")
+@Command(name = "rm", description = "Remove a bucket with everything in it.")
 final class RmCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -43,9 +40,7 @@ final class RmCommand implements Callable<Integer> {
             throw new NotFoundException("bucket '" + name + "' does not exist");
           }
           if (json) {
-            var fields = new LinkedHashMap<String, Object>();
-            fields.put("bucket", name);
-            fields.put("removed", true);
+            var fields = Fields.of("bucket", name).and("removed", true);
             spec.commandLine().getOut().println(Json.line(fields));
           }
           return ExitCode.DONE;

@@ -9,7 +9,6 @@ import picocli.CommandLine.Parameters;
 /** Writes a value only if the key is at the expected revision. */
 @Command(
     name = "update",
-    mixinStandardHelpOptions = true,
     description =
         "Write a value only if the key is at the given revision, and print the new revision.")
 final class UpdateCommand extends WriteCommand {

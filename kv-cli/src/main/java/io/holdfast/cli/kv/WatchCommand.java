@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 /** Prints changes as they happen. */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
     description = {
       "Print the newest entry of each key, then every change, until interrupted.",
       "If the output pipe closes, as with head, exits at the next entry. Use --count to"

@@ -2,6 +2,7 @@ package io.holdfast.cli.lease;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
@@ -14,7 +15,6 @@ import io.holdfast.locks.internal.protocol.StoredLease;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ls",
     aliases = "list",
-    mixinStandardHelpOptions = true,
     description = "List leases with their owner, remaining time and keys.")
 final class LsCommand implements Callable<Integer> {
   private static final int MAX_KEYS_SHOWN = 10;
@@ -78,13 +77,12 @@ final class LsCommand implements Callable<Integer> {
   }
 
   private static String json(StoredLease lease, Duration remaining) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("lease", lease.key());
-    fields.put("owner", lease.owner());
-    fields.put("ttl_ms", lease.ttl().toMillis());
-    fields.put("remaining_ms", remaining.toMillis());
-    fields.put("keys", lease.keys());
-    return Json.line(fields);
+    return Json.line(
+        Fields.of("lease", lease.key())
+            .and("owner", lease.owner())
+            .and("ttl_ms", lease.ttl().toMillis())
+            .and("remaining_ms", remaining.toMillis())
+            .and("keys", lease.keys()));
   }
 
   private static void print(PrintWriter out, StoredLease lease, Duration remaining) {

@@ -2,6 +2,7 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.FencingToken;
@@ -14,7 +15,6 @@ import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;
 import io.holdfast.locks.internal.inspect.LockTable;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 /** Evicts a holder of any kind of lock. */
 @Command(
     name = "evict",
-    mixinStandardHelpOptions = true,
     description = {
       "Evict the holder of a lock. The first waiter acquires it.",
       "The old holder is notified only afterwards. Until then, only the fencing token"
@@ -54,7 +53,7 @@ final class EvictCommand extends InspectCommand {
           "that hold of '" + name + "' has just ended: nothing was changed");
     }
     if (json()) {
-      var fields = new LinkedHashMap<String, Object>();
+      var fields = new Fields();
       fields.put("lock", name);
       fields.put("evicted", holder.owner());
       fields.put("token", holder.token().toString());

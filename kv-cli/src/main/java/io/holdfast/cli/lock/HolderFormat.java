@@ -1,5 +1,6 @@
 package io.holdfast.cli.lock;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.time.DurationText;
@@ -8,7 +9,6 @@ import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,9 +57,7 @@ final class HolderFormat {
 
   /** Returns the fields of a lock. Those of its first holder also appear at the top level. */
   static Map<String, Object> fields(LockState lock) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("lock", lock.name());
-    fields.put("kind", kind(lock));
+    var fields = Fields.of("lock", lock.name()).and("kind", kind(lock));
     lock.holders().stream().findFirst().ifPresent(first -> put(fields, first.details()));
     fields.put("holders", lock.holders().stream().map(HolderFormat::holderFields).toList());
     fields.put("waiting", lock.waiters().stream().map(each -> each.details().owner()).toList());
@@ -95,7 +93,7 @@ final class HolderFormat {
 
   static Map<String, Object> waiterFields(LockEntry waiter) {
     LockStatus.Holder ticket = waiter.details();
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("owner", ticket.owner());
     fields.put("host", ticket.host());
     fields.put("since", ticket.since().toString());

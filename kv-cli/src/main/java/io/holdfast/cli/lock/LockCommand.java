@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
 /** Runs a command while holding a lock, and groups the lock subcommands. */
 @Command(
     name = "lock",
-    mixinStandardHelpOptions = true,
     customSynopsis = {
       "holdfast lock [OPTIONS] NAME -- COMMAND...",
       "       holdfast lock ls|why|evict ..."

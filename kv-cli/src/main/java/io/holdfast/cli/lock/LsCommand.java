@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "ls",
     aliases = "list",
-    mixinStandardHelpOptions = true,
     description = "List the mutexes, read-write locks and semaphores that are in use.")
 final class LsCommand extends InspectCommand {
   private static final int MAX_SHOWN = 10;

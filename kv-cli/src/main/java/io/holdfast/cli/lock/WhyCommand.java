@@ -2,6 +2,7 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.locks.LockStatus.Grip;
@@ -10,7 +11,6 @@ import io.holdfast.locks.internal.inspect.LockState;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.inspect.WaitGraph;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** Shows the wait chain of a lock and detects deadlocks. */
 @Command(
     name = "why",
-    mixinStandardHelpOptions = true,
     description = {
       "Show a lock's wait chain: its holder, the lock that holder is waiting for, and so on.",
       "Detects deadlocks across processes, provided each lock was requested by a blocking"
@@ -55,9 +54,9 @@ final class WhyCommand extends InspectCommand {
   }
 
   private void printJson(WaitGraph.Chain chain) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("lock", name);
-    fields.put("chain", chain.links().stream().map(HolderFormat::fields).toList());
+    var fields =
+        Fields.of("lock", name)
+            .and("chain", chain.links().stream().map(HolderFormat::fields).toList());
     LockState deadlock = chain.deadlock();
     if (deadlock != null) {
       fields.put("deadlock", deadlock.name());

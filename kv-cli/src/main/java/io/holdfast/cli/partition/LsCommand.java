@@ -1,12 +1,12 @@
 package io.holdfast.cli.partition;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Partitions.Owner;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.election.internal.partition.Trouble;
 import io.holdfast.kv.KeyValueStore;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ls",
     aliases = "list",
-    mixinStandardHelpOptions = true,
     description = "List the partitions with their owners, fencing tokens and problems.")
 final class LsCommand extends SetCommand {
   @Parameters(paramLabel = "SET", arity = "0..1", description = "The set (default: all).")
@@ -29,7 +28,7 @@ final class LsCommand extends SetCommand {
   }
 
   private void print(PartitionReport set, PartitionReport.Row partition) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", set.bucket());
     fields.put("set", set.set());
     fields.put("partition", partition.name());

@@ -1,5 +1,6 @@
 package io.holdfast.cli.partition;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.election.internal.partition.PartitionKeys;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.AlreadyExistsException;
@@ -12,7 +13,6 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
-import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** Deletes the stored shares of a set that has no workers. */
 @Command(
     name = "rm",
-    mixinStandardHelpOptions = true,
     description =
         "Forget a retired set, so that 'status' stops reporting it. Refused while it has workers.")
 final class RmCommand extends SetCommand {
@@ -45,7 +44,7 @@ final class RmCommand extends SetCommand {
             "cannot forget partition set '" + name + "': it has workers; stop them first");
       }
     }
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", bucket.name());
     fields.put("set", name);
     fields.put("removed", true);

@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "hash",
-    mixinStandardHelpOptions = true,
     description = {
       "Create a bcrypt hash of a password or token for the server configuration.",
       "Prompts twice on a terminal; otherwise reads the first line of standard input."

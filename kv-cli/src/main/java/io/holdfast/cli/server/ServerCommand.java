@@ -33,7 +33,6 @@ import picocli.CommandLine.Spec;
 /** Runs a server until the process is terminated. */
 @Command(
     name = "server",
-    mixinStandardHelpOptions = true,
     description = "Run a server for Holdfast and NATS clients.",
     footer = {
       "%nWhen ready, prints 'listening on nats://HOST:PORT' as the first line of standard output.",

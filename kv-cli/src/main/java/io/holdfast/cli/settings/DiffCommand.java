@@ -11,10 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows the differences between two revisions. */
-@Command(
-    name = "diff",
-    mixinStandardHelpOptions = true,
-    description = "Show the differences between two revisions.")
+@Command(name = "diff", description = "Show the differences between two revisions.")
 final class DiffCommand extends BucketCommand {
   @Mixin private DiffPrinter difference;
 

@@ -1,11 +1,11 @@
 package io.holdfast.cli.settings;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.ConfigChange;
 import io.holdfast.config.ConfigDiff;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -26,10 +26,10 @@ final class DiffPrinter {
   /** Prints {@code diff}, with {@code end} as the last line of text output. */
   void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, String end) {
     if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("revision", revision);
-      fields.put("changes", diff.changes().stream().map(this::fields).toList());
-      out.println(Json.line(fields));
+      out.println(
+          Json.line(
+              Fields.of("revision", revision)
+                  .and("changes", diff.changes().stream().map(this::fields).toList())));
     } else {
       diff.changes().forEach(change -> out.println(text(change)));
       out.println(TerminalText.line(end));
@@ -51,8 +51,7 @@ final class DiffPrinter {
   }
 
   private Map<String, Object> fields(ConfigChange change) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("key", change.key());
+    var fields = Fields.of("key", change.key());
     change.before().ifPresent(value -> fields.put("before", shown(change, value)));
     change.after().ifPresent(value -> fields.put("after", shown(change, value)));
     return fields;

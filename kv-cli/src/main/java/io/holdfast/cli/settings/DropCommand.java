@@ -2,23 +2,21 @@ package io.holdfast.cli.settings;
 
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.Rollout;
 import io.holdfast.kv.Bucket;
-import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 
 /** Discards the staged change. */
-@Command(name = "drop", mixinStandardHelpOptions = true, description = "Discard the staged change.")
+@Command(name = "drop", description = "Discard the staged change.")
 final class DropCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var dropped = Rollout.on(bucket).drop().values().keySet();
     if (json()) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("bucket", bucketName());
-      fields.put("dropped", dropped);
+      var fields = Fields.of("bucket", bucketName()).and("dropped", dropped);
       out().println(Json.line(fields));
     } else {
       out().println("dropped " + TerminalText.shown(String.join(", ", dropped)));

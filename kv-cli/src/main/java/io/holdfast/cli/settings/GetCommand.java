@@ -3,6 +3,7 @@ package io.holdfast.cli.settings;
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.kv.Filters;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.cli.support.Utf8;
@@ -12,7 +13,6 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.watch.KeyFilter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     aliases = "export",
-    mixinStandardHelpOptions = true,
     description = {
       "Print a consistent snapshot of the settings, including secrets.",
       "The output can be read by 'holdfast config import'."
@@ -71,7 +70,7 @@ final class GetCommand extends BucketCommand {
               + found.revision());
     }
     if (json()) {
-      var fields = new LinkedHashMap<String, Object>();
+      var fields = new Fields();
       fields.put("bucket", bucketName());
       fields.put("revision", found.revision());
       fields.put("values", settings);

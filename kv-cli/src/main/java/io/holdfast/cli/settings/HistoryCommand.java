@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** Prints the retained changes, one diff for each transaction. */
 @Command(
     name = "history",
-    mixinStandardHelpOptions = true,
     description = {
       "Print the retained changes, oldest first, with the revisions to roll back to.",
       "The oldest retained value of a key appears as added."

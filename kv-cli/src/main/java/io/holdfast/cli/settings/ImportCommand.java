@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** Writes the settings of a file in one transaction. */
 @Command(
     name = "import",
-    mixinStandardHelpOptions = true,
     description = {
       "Import a file's settings in one transaction. Unchanged settings are not rewritten.",
       "Fails if the bucket is modified concurrently, so the printed diff is exact."

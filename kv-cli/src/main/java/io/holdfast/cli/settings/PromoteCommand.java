@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 /** Applies the staged change to all instances. */
 @Command(
     name = "promote",
-    mixinStandardHelpOptions = true,
     description = {
       "Apply the staged change to all instances in one transaction.",
       "Fails if an instance rejects a staged value, or a staged key has a newer change."

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /** Restores settings to an earlier revision. */
 @Command(
     name = "rollback",
-    mixinStandardHelpOptions = true,
     description = {
       "Restore settings to an earlier revision. The rollback is a new change and can"
           + " itself be rolled back.",

@@ -9,10 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Changes some settings in one transaction. */
-@Command(
-    name = "set",
-    mixinStandardHelpOptions = true,
-    description = "Change settings in one transaction.")
+@Command(name = "set", description = "Change settings in one transaction.")
 final class SetCommand extends ChangeCommand {
   @Mixin private DiffPrinter difference;
 

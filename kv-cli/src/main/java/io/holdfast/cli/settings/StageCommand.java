@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** Stages a change for some instances, or changes the audience of the staged change. */
 @Command(
     name = "stage",
-    mixinStandardHelpOptions = true,
     description = {
       "Change settings for some instances first; then 'promote' the change to all, or 'drop' it.",
       "Without settings, updates the audience of the staged change. Raising the"

@@ -2,6 +2,7 @@ package io.holdfast.cli.settings;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
@@ -11,7 +12,6 @@ import io.holdfast.config.Rollout;
 import io.holdfast.config.StagedChange;
 import io.holdfast.kv.KeyValueStore;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 /** Shows which instances run which revision. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = {
       "Show each instance's revision and rejected values.",
       "Lists only views that have an instance name. A crashed instance stays listed for 90 seconds."
@@ -112,7 +111,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private Map<String, Object> fields(Fleet fleet, Optional<StagedChange> staged) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("bucket", bucket);
     fields.put("revision", fleet.revision());
     fields.put("instances", fleet.instances().stream().map(StatusCommand::fields).toList());
@@ -121,7 +120,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private static Map<String, Object> fields(StagedChange change) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("revision", change.revision());
     fields.put("percent", change.audience().percent());
     fields.put("labels", change.audience().labels());
@@ -133,13 +132,13 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private static Map<String, Object> fields(InstanceReport each) {
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("instance", each.instance().name());
     fields.put("labels", each.instance().labels());
     fields.put("revision", each.revision());
     fields.put("state", each.state().name().toLowerCase(Locale.ROOT));
     fields.put("staged", each.staged());
-    var refusals = new LinkedHashMap<String, Object>();
+    var refusals = new Fields();
     each.refusals()
         .forEach(
             (name, why) ->

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Prints changes as a configuration view receives them. */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
     description = {
       "Print configuration changes as applications see them, until interrupted.",
       "Rapid changes may be merged; 'holdfast kv watch' shows every entry."

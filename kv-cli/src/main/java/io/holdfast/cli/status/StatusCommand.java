@@ -5,6 +5,7 @@ import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.internal.rollout.InstanceReports;
@@ -29,7 +30,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +45,6 @@ import picocli.CommandLine.Spec;
 /** Prints the problems that the console's first page shows. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = {
       "List the problems of nodes, locks, elections, partitions, jobs and settings.",
       "Exits with 0 if there is none, 1 if there is one, and 3 without a server or a leader."
@@ -228,11 +227,11 @@ public final class StatusCommand implements Callable<Integer> {
   private void print(Problems problems, PrintWriter out) {
     List<Problem> listed = problems.list();
     if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("problems", listed.stream().map(StatusCommand::fields).toList());
-      fields.put("omitted", problems.omitted());
-      fields.put("unchecked", problems.skipped());
-      out.println(Json.line(fields));
+      out.println(
+          Json.line(
+              Fields.of("problems", listed.stream().map(StatusCommand::fields).toList())
+                  .and("omitted", problems.omitted())
+                  .and("unchecked", problems.skipped())));
     } else {
       for (Problem problem : listed) {
         String where = problem.bucket().isEmpty() ? "" : " (bucket " + problem.bucket() + ")";
@@ -254,14 +253,12 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static Map<String, Object> fields(Problem problem) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("kind", problem.kind().id());
-    fields.put("severity", problem.kind().severity());
-    fields.put("bucket", problem.bucket());
-    fields.put("name", problem.name());
-    fields.put("summary", problem.summary());
-    fields.put("remedy", problem.remedy());
-    fields.put("command", problem.command());
-    return fields;
+    return Fields.of("kind", problem.kind().id())
+        .and("severity", problem.kind().severity())
+        .and("bucket", problem.bucket())
+        .and("name", problem.name())
+        .and("summary", problem.summary())
+        .and("remedy", problem.remedy())
+        .and("command", problem.command());
   }
 }

@@ -5,7 +5,6 @@ import io.holdfast.kv.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Formats the output of {@code --json}, one object per line. */
@@ -24,9 +23,7 @@ public final class Json {
 
   /** Formats a failure. */
   public static String error(String message, int exitCode) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("error", message);
-    fields.put("exit_code", exitCode);
+    var fields = Fields.of("error", message).and("exit_code", exitCode);
     return line(fields);
   }
 

@@ -12,7 +12,6 @@ import picocli.CommandLine.Parameters;
 /** Adds a user with buckets of its own. */
 @Command(
     name = "add-app",
-    mixinStandardHelpOptions = true,
     description = {
       "Add an application's user to the files of 'cluster init'.",
       "It gets its own buckets, such as locks-NAME, and no access to others."

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** Writes the directory of another node. */
 @Command(
     name = "add-node",
-    mixinStandardHelpOptions = true,
     description = {
       "Write the files of another node, which 'cluster add' then adds.",
       "Prints how to add the node to the cluster and start it."

@@ -5,13 +5,13 @@ import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
 import io.holdfast.cli.cluster.init.ClusterDirectory.Report;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.AlreadyExistsException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -112,7 +112,7 @@ abstract class DirectoryCommand implements Callable<Integer> {
   private Report report(Change change) {
     var files = new TreeSet<>(change.files().keySet());
     files.removeIf(file -> "".equals(change.files().get(file)));
-    var fields = new LinkedHashMap<String, Object>();
+    var fields = new Fields();
     fields.put("directory", directory.toString());
     fields.put("files", List.copyOf(files));
     fields.put("next", change.next().stream().flatMap(step -> step.commands().stream()).toList());

@@ -4,6 +4,7 @@ import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
 
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,6 @@ import picocli.CommandLine.Spec;
 /** Writes everything that a cluster with TLS and users needs. */
 @Command(
     name = "init",
-    mixinStandardHelpOptions = true,
     description = {
       "Write the certificates, users and configuration files of a secured cluster.",
       "Prints how to start each node and how to connect. Never replaces a file."
@@ -113,11 +112,9 @@ public final class InitCommand implements Callable<Integer> {
   private void print(ClusterFiles files, String url, List<String> start) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("directory", directory.toString());
-      fields.put("url", url);
-      fields.put("start", start);
-      out.println(Json.line(fields));
+      out.println(
+          Json.line(
+              Fields.of("directory", directory.toString()).and("url", url).and("start", start)));
       return;
     }
     out.printf(

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /** Changes a password in two steps, between which both passwords work. */
 @Command(
     name = "password",
-    mixinStandardHelpOptions = true,
     description = {
       "Give a user a new password in the files of 'cluster init'.",
       "The previous one keeps working until you run this again with --finish."

@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 /** Renews the certificates. Keys stay, so each node changes one file and clients change nothing. */
 @Command(
     name = "renew",
-    mixinStandardHelpOptions = true,
     description = {
       "Renew the certificates that 'cluster init' wrote.",
       "Also renews the CA's if it would expire before them. Never replaces a key."

@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "replace-ca",
-    mixinStandardHelpOptions = true,
     description = {
       "Replace the CA and every node's key, in three stages.",
       "Each stage prints what to do before the next. Holders keep their locks."

@@ -1,13 +1,13 @@
 package io.holdfast.cli.cluster.local;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.cli.support.Fields;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,20 +74,18 @@ record ClusterFile(List<NodePorts> nodes, boolean bootstrapped) {
 
   /** Replaces the file atomically. */
   void write(Path directory) throws IOException {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("begun", bootstrapped);
-    fields.put("nodes", nodes.stream().map(ClusterFile::fields).toList());
+    var fields =
+        Fields.of("begun", bootstrapped)
+            .and("nodes", nodes.stream().map(ClusterFile::fields).toList());
     Path draft = directory.resolve(NAME + ".new");
     Files.writeString(draft, JSON.std.asString(fields) + "\n");
     Files.move(draft, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static Map<String, Object> fields(NodePorts node) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", node.name());
-    fields.put("clients", node.clients());
-    fields.put("peers", node.peers());
-    fields.put("pages", node.http());
-    return fields;
+    return Fields.of("name", node.name())
+        .and("clients", node.clients())
+        .and("peers", node.peers())
+        .and("pages", node.http());
   }
 }

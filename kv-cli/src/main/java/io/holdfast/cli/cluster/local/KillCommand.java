@@ -13,7 +13,6 @@ import picocli.CommandLine.Spec;
 /** Kills nodes of a cluster on this machine. */
 @Command(
     name = "kill",
-    mixinStandardHelpOptions = true,
     description = "Send SIGKILL to nodes of a local cluster, to test failover.",
     footer = "%nExits with 3 if a node is not running.")
 public final class KillCommand implements Callable<Integer> {

@@ -1,9 +1,9 @@
 package io.holdfast.cli.cluster.local;
 
+import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
 
 /** Prints the state of local nodes as text or JSON. */
@@ -12,13 +12,13 @@ record NodePrinter(PrintWriter out, boolean json) {
   void serving(LocalNode node) throws IOException {
     long process = node.running().map(ProcessHandle::pid).orElse(0L);
     if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("node", node.name());
-      fields.put("url", node.ports().url());
-      fields.put("pages", node.ports().httpUrl());
-      fields.put("process", process);
-      fields.put("log_file", node.log().toString());
-      out.println(Json.line(fields));
+      out.println(
+          Json.line(
+              Fields.of("node", node.name())
+                  .and("url", node.ports().url())
+                  .and("pages", node.ports().httpUrl())
+                  .and("process", process)
+                  .and("log_file", node.log().toString())));
     } else {
       out.printf(
           "%s is ready at %s (process %d, HTTP %s, log %s)%n",
@@ -30,10 +30,7 @@ record NodePrinter(PrintWriter out, boolean json) {
   /** Prints that a node was "stopped" or "killed". */
   void ended(LocalNode node, String what) {
     if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("node", node.name());
-      fields.put(what, true);
-      out.println(Json.line(fields));
+      out.println(Json.line(Fields.of("node", node.name()).and(what, true)));
     } else {
       out.println(node.name() + " " + what);
     }

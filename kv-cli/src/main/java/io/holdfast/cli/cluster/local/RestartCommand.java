@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 /** Stops nodes of a cluster on this machine and starts them again. */
 @Command(
     name = "restart",
-    mixinStandardHelpOptions = true,
     description = {
       "Restart nodes of a local cluster.",
       "Nodes restart one at a time, so the cluster stays available. Stopped nodes are"

@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 /** Starts a cluster on this machine. */
 @Command(
     name = "start",
-    mixinStandardHelpOptions = true,
     description = {
       "Start a trial cluster on this machine, with one server process per node, on loopback.",
       "Returns when all nodes are ready. They run in the background until 'holdfast cluster stop'."

@@ -13,7 +13,6 @@ import picocli.CommandLine.Spec;
 /** Stops nodes of a cluster on this machine. */
 @Command(
     name = "stop",
-    mixinStandardHelpOptions = true,
     description =
         "Stop nodes of a local cluster and keep their data. Succeeds if they are already stopped.")
 public final class StopCommand implements Callable<Integer> {

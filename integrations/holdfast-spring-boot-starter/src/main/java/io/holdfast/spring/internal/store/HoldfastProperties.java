@@ -61,7 +61,7 @@ public record HoldfastProperties(
    *
    * @param ca PEM file of trusted certificate authorities.
    * @param certificate PEM file with this side's certificate chain.
-   * @param key PEM file with the unencrypted PKCS #8 key.
+   * @param key PEM file with the unencrypted private key.
    */
   public record Tls(@Nullable File ca, @Nullable File certificate, @Nullable File key) {}
 

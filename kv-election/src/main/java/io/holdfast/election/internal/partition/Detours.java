@@ -56,10 +56,12 @@ final class Detours {
               members.stream()
                   .filter(member -> has(known, member, partition) && !tried.contains(member))
                   .toList();
+          boolean lastTry = !untried.isEmpty() && tried.size() >= MAX_TRIES - 1;
           String chosen =
               Collections.min(
                   untried.isEmpty() ? tried : choices(partition, tried, untried, current),
                   Comparator.comparing((String member) -> !has(current, member, partition))
+                      .thenComparing(member -> lastTry ? suspicion(failed, member) : 0)
                       .thenComparing(member -> load.getOrDefault(member, 0)));
           load.merge(chosen, has(current, chosen, partition) ? 0 : 1, Integer::sum);
           placed.computeIfAbsent(chosen, member -> new HashSet<>()).add(partition);
@@ -72,6 +74,14 @@ final class Detours {
       String partition, Set<String> tried, List<String> untried, Map<String, Set<String>> current) {
     boolean stays = tried.stream().anyMatch(member -> has(current, member, partition));
     return stays && tried.size() >= MAX_TRIES ? tried : untried;
+  }
+
+  /**
+   * Several failures suggest a broken worker, but one may be the partition's fault. Only the last
+   * try asks, because early in an outage all partitions would go to the last worker to report it.
+   */
+  private static int suspicion(Map<String, Set<String>> failed, String member) {
+    return Math.min(failed.getOrDefault(member, Set.of()).size(), 2);
   }
 
   private static boolean has(Map<String, Set<String>> sets, String member, String partition) {

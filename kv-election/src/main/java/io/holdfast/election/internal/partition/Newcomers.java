@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +56,17 @@ final class Newcomers {
     }
   }
 
-  /** Returns the members that may have a share, each with the partitions that it may get. */
+  /**
+   * Returns the members that may have a share, each with the partitions that it may get. A
+   * partition is withheld only while an older member can run it.
+   *
+   * @param failed the partitions that have failed on each member
+   */
   Map<String, PartitionList> admit(
-      Map<String, PartitionList> members, Map<String, PartitionList> shares, long now) {
+      Map<String, PartitionList> members,
+      Map<String, PartitionList> shares,
+      Map<String, Set<String>> failed,
+      long now) {
     var admitted = new HashMap<>(members);
     admitted.keySet().removeIf(id -> !shares.containsKey(id) && !joinedBy(id, now - pauseNanos()));
     shelters
@@ -65,19 +74,24 @@ final class Newcomers {
         .removeIf(
             each ->
                 now - each.getValue().until >= 0
-                    || !hasSenior(admitted, each.getKey(), each.getValue()));
+                    || !hasSenior(admitted, failed, each.getKey(), each.getValue()));
     if (!shelters.isEmpty()) {
       admitted.replaceAll(this::withoutSheltered);
     }
     return admitted;
   }
 
-  private boolean hasSenior(Map<String, PartitionList> members, String partition, Shelter shelter) {
+  private boolean hasSenior(
+      Map<String, PartitionList> members,
+      Map<String, Set<String>> failed,
+      String partition,
+      Shelter shelter) {
     return members.entrySet().stream()
         .anyMatch(
             member ->
                 joinedBy(member.getKey(), shelter.joinedBy)
-                    && member.getValue().partitions().contains(partition));
+                    && member.getValue().partitions().contains(partition)
+                    && !failed.getOrDefault(member.getKey(), Set.of()).contains(partition));
   }
 
   private PartitionList withoutSheltered(String id, PartitionList known) {

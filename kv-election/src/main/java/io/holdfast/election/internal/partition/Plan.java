@@ -101,7 +101,8 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     return next;
   }
 
-  private static Map<String, Set<String>> noted(Collection<Notes> all, Notes.Kind kind) {
+  /** Returns the partitions on which each member has a note of one kind. */
+  static Map<String, Set<String>> noted(Collection<Notes> all, Notes.Kind kind) {
     var partitions = new HashMap<String, Set<String>>();
     for (Notes notes : all) {
       partitions

@@ -180,7 +180,8 @@ final class Planner {
     Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
     timer.cancel();
     if (wait.isZero()) {
-      var admitted = newcomers.admit(members, view.shares(), context.nanos());
+      var failed = Plan.noted(notes.values(), Notes.Kind.FAILED);
+      var admitted = newcomers.admit(members, view.shares(), failed, context.nanos());
       unsettled = admitted.size() < members.size();
       if (unsettled) {
         firstChangeNanos = context.nanos();

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Workers with the default lease TTL, on virtual time. */
@@ -193,6 +194,49 @@ class RebalanceTest {
     pass(Duration.ofMinutes(2));
     assertEquals(4, third.owned().size());
     assertEquals(List.of(), get(bucket().keysAsync(PartitionReport.NOTES)).items());
+  }
+
+  @Test
+  void shouldPassFailingPartitionsToAHealthyWorkerThatRestartsSoonAfterJoining() {
+    repeat(tenant -> true);
+    pass(TTL);
+    var shortLived = repeat(tenant -> false);
+    pass(Duration.ofSeconds(30));
+    assertEquals(13, shortLived.owned().size());
+
+    get(shortLived.closeAsync());
+    var restarted = repeat(tenant -> false);
+    pass(Duration.ofSeconds(30));
+
+    assertEquals(13, restarted.owned().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 3", "4, 2", "6, 1"})
+  void shouldFindTheHealthyWorkersAmongManyBrokenOnes(int brokenCount, int healthyCount) {
+    var healthy = IntStream.range(0, healthyCount).mapToObj(i -> repeat(tenant -> false)).toList();
+    IntStream.range(0, brokenCount).forEach(i -> repeat(tenant -> true));
+
+    pass(Duration.ofMinutes(1));
+
+    assertEquals(13, healthy.stream().mapToInt(worker -> worker.owned().size()).sum());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {12, 16, 20, 25, 30, 40, 60, 200, 330})
+  void shouldLeaveEveryWorkerAShareAfterAnOutageOfAllTasks(int seconds) {
+    var down = new AtomicBoolean();
+    var all = IntStream.range(0, 4).mapToObj(i -> repeat(tenant -> down.get())).toList();
+    pass(TTL);
+
+    down.set(true);
+    pass(Duration.ofSeconds(seconds));
+    down.set(false);
+    pass(Duration.ofSeconds(20));
+
+    var sizes = all.stream().map(worker -> worker.owned().size()).sorted().toList();
+    assertTrue(sizes.get(0) >= 1 && sizes.get(3) <= 6, sizes::toString);
+    assertEquals(Map.of(), troubles());
   }
 
   @ParameterizedTest

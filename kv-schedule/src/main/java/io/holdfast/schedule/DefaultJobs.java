@@ -174,7 +174,7 @@ final class DefaultJobs implements Jobs {
   @Override
   public CompletableFuture<Void> forgetAsync(String job) {
     remove(job);
-    return control.change(job, state -> Optional.of(state.forget()));
+    return control.forget(job);
   }
 
   @Override

@@ -119,7 +119,8 @@ public interface Jobs extends AutoCloseable {
   /**
    * {@linkplain #remove Removes} a job from this process and deletes all that is stored about it:
    * its runs, its pause and a pending trigger. An active run continues, but is not recorded. A
-   * process that still defines the job registers it again as a new one.
+   * process that still defines the job registers it again as a new one. Succeeds if the job is
+   * unknown, so every process can call it.
    *
    * @param job the job's name
    * @return a future that completes when the job is deleted

@@ -166,6 +166,19 @@ class JobDefinitionsTest {
     assertEquals(List.of(), stored(List.of(JobState.ALL)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLetEveryProcessForgetAJob(boolean spread) {
+    Jobs a = start("a", how(spread), every("job", 10));
+    Jobs b = start("b", how(spread), every("job", 10));
+    passTo(12);
+    get(a.forgetAsync("job"));
+    get(b.forgetAsync("job"));
+    passTo(100);
+    assertEquals(List.of("job@10"), runs);
+    assertEquals(List.of(), stored(List.of(JobState.ALL)));
+  }
+
   @Test
   void shouldRepeatNoTickOfAForgottenJobThatAnotherProcessDefines() {
     Jobs a = start("a", JobOptions.DEFAULT, every("job", 60));

@@ -46,6 +46,16 @@ public record JobControl(KeyValueStore store, String bucket) {
     return open(job).thenCompose(opened -> change(opened, job, change)).toCompletableFuture();
   }
 
+  /** Deletes a job's keys. The job may be unknown, because every process forgets it. */
+  public CompletableFuture<Void> forget(String job) {
+    return change(job, state -> Optional.of(state.forget()))
+        .exceptionallyCompose(
+            error ->
+                isNotFound(error)
+                    ? CompletableFuture.completedStage(null)
+                    : CompletableFuture.failedStage(error));
+  }
+
   private CompletionStage<Bucket> open(String job) {
     return store
         .bucketAsync(bucket)

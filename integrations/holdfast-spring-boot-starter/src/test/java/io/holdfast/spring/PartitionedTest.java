@@ -17,6 +17,7 @@ import io.holdfast.spring.internal.method.ApplicationLeader;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -120,6 +124,33 @@ class PartitionedTest {
       application.start();
 
       Applications.await("all tenants again", () -> relay.served.size() == 4);
+    }
+  }
+
+  @ImportAutoConfiguration(RefreshAutoConfiguration.class)
+  @Import(Refreshed.class)
+  static class Refreshing {}
+
+  @RefreshScope
+  static class Refreshed {
+    static final Set<Object> instances = ConcurrentHashMap.newKeySet();
+
+    @Partitioned(set = "outbox", partitions = "{'acme'}", idlePause = "10ms")
+    public void relay(String tenant) {
+      instances.add(this);
+    }
+  }
+
+  @Test
+  void shouldCallTheCurrentInstanceOfARefreshedBean() throws Exception {
+    try (var application = Applications.start(Refreshing.class, Applications.MEMORY, TTL)) {
+      Applications.await("a call", () -> Refreshed.instances.size() == 1);
+
+      application
+          .getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+          .refreshAll();
+
+      Applications.await("a call of the new instance", () -> Refreshed.instances.size() == 2);
     }
   }
 
@@ -249,6 +280,26 @@ class PartitionedTest {
       assertEquals(Map.of("outbox", Set.of("acme")), status.get("partitions"));
       assertEquals(Set.of("report"), ((Map<?, ?>) status.get("jobs")).keySet());
     }
+  }
+
+  static class UnreadableSource {
+    public List<String> tenants() throws IOException {
+      throw new IOException("tenants.txt is missing");
+    }
+
+    @Partitioned(set = "a", partitions = "tenants()")
+    public void work(String partition) {}
+  }
+
+  @Test
+  void shouldShowWhyTheFirstListingFailed() {
+    var failure =
+        assertThrows(
+            RuntimeException.class,
+            () -> Applications.start(UnreadableSource.class, Applications.MEMORY).close());
+
+    String message = NestedExceptionUtils.getMostSpecificCause(failure).getMessage();
+    assertTrue(message.contains("tenants.txt is missing"), message);
   }
 
   static class NoParameter {

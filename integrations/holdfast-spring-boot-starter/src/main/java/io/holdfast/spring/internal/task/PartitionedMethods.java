@@ -15,8 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.expression.ExpressionException;
 import org.springframework.util.Assert;
@@ -45,6 +47,9 @@ public final class PartitionedMethods implements SmartLifecycle {
   @Override
   public void start() {
     for (Map.Entry<String, Method> each : annotated.partitioned()) {
+      if (ScopedProxyUtils.isScopedTarget(each.getKey())) {
+        continue; // Its proxy is listed too, and follows a refresh.
+      }
       try {
         // Two workers of one set would each get only some of the partitions.
         var method = new PartitionedMethod(beans, beans.getBean(each.getKey()), each.getValue());
@@ -57,8 +62,10 @@ public final class PartitionedMethods implements SmartLifecycle {
           | ConversionException
           | InvalidArgumentException e) {
         stop();
+        Throwable cause = NestedExceptionUtils.getRootCause(e);
+        String problem = e.getMessage() + (cause == null ? "" : ": " + cause);
         throw new SetupException(
-            "@Partitioned on " + each.getValue() + " is invalid: " + e.getMessage() + ".",
+            "@Partitioned on " + each.getValue() + " is invalid: " + problem + ".",
             "Correct the annotation or the method.");
       }
     }

@@ -355,7 +355,7 @@ components:
       properties:
         id: { type: string }
         token: { type: string, description: "The fencing token. Tokens compare as strings." }
-        receipt: { type: string, description: "Pass it to the release. A group has none." }
+        receipt: { type: string, description: "Pass it to the release." }
         member: { type: string, description: "For a group, in place of the token." }
         ttl_ms: { type: integer, format: int64, description: "The TTL." }
         safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }

@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 
 /** What the agent keeps for a caller: a lock or a membership. */
 sealed interface Claim {
+  /** Returns the fencing token or the member's ID, which no other grant has. */
+  String id();
+
   /** Returns the response fields that identify it. */
   Map<String, String> fields();
 
@@ -27,8 +30,13 @@ sealed interface Claim {
 
   record Lock(Hold hold) implements Claim {
     @Override
+    public String id() {
+      return hold.token().toString();
+    }
+
+    @Override
     public Map<String, String> fields() {
-      return Map.of("token", hold.token().toString());
+      return Map.of("token", id());
     }
 
     @Override
@@ -56,8 +64,13 @@ sealed interface Claim {
   /** A membership excludes nobody, and rejoins by itself after a loss. */
   record Member(Group.Membership membership) implements Claim {
     @Override
+    public String id() {
+      return membership.member().id();
+    }
+
+    @Override
     public Map<String, String> fields() {
-      return Map.of("member", membership.member().id());
+      return Map.of("member", id());
     }
 
     @Override

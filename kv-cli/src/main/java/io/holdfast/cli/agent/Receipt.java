@@ -7,8 +7,10 @@ import java.util.Base64;
 /**
  * Identifies a grant in the store, so that an agent that never saw it can release it. An ID cannot
  * do that, because the callers of two agents may choose the same one.
+ *
+ * @param claim the grant's {@link Claim#id}
  */
-record Receipt(Kind kind, int permits, String token, String name) {
+record Receipt(Kind kind, int permits, String claim, String name) {
 
   static Receipt parse(String text) {
     try {
@@ -25,7 +27,7 @@ record Receipt(Kind kind, int permits, String token, String name) {
   }
 
   String text() {
-    String plain = kind.name() + " " + permits + " " + token + " " + name;
+    String plain = kind.name() + " " + permits + " " + claim + " " + name;
     return Base64.getUrlEncoder()
         .withoutPadding()
         .encodeToString(plain.getBytes(StandardCharsets.UTF_8));

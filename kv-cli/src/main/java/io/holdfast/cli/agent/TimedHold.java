@@ -191,11 +191,9 @@ final class TimedHold {
     fields.put("ttl_ms", request.ttl().toMillis());
     fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safe));
     fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(now + safe - arrivalNanos));
-    if (held instanceof Claim.Lock lock) {
-      String token = lock.hold().token().toString();
-      fields.put(
-          "receipt", new Receipt(request.kind(), request.permits(), token, request.name()).text());
-    }
+    fields.put(
+        "receipt",
+        new Receipt(request.kind(), request.permits(), held.id(), request.name()).text());
     return Responses.json(200, fields);
   }
 

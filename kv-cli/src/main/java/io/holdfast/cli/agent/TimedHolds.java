@@ -21,7 +21,7 @@ final class TimedHolds {
 
   private static final String RELEASED = "it was released";
   private static final String UNKNOWN =
-      "it was released before it was granted, or the agent has restarted. After a restart, it may be held until its TTL ends: release it with ?receipt=RECEIPT, or with 'holdfast lock evict NAME --holder TOKEN'";
+      "it was released before it was granted, or the agent has restarted. After a restart, it may be held until its TTL ends: release it with ?receipt=RECEIPT, or free a lock with 'holdfast lock evict NAME --holder TOKEN', adding '--bucket elections' for an election";
   private static final String UNCONFIRMED =
       "the store has not confirmed the release yet. If the agent stops first, the hold lasts until"
           + " its TTL ends, or until you release it with ?receipt=RECEIPT";
@@ -85,19 +85,22 @@ final class TimedHolds {
   /** Can be repeated, and can precede its acquire. */
   void release(Exchange exchange, String id, @Nullable Receipt receipt) {
     TimedHold hold = holds.get(Parameters.checkId(id));
-    if (hold == null) {
+    if (hold == null || !hold.isGranted()) {
+      if (hold != null) {
+        // This may be a retry that waits behind the grant of an earlier agent.
+        var unused = hold.end(UNKNOWN);
+        hold.answer(gone(id));
+      }
       releaseEnded(exchange, id, receipt);
       return;
     }
-    boolean held = hold.isGranted();
-    var confirmed = hold.end(held ? RELEASED : "it was released before it was granted");
-    hold.answer(gone(id));
-    var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(released(held, UNCONFIRMED)));
+    var confirmed = hold.end(RELEASED);
+    var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(released(true, UNCONFIRMED)));
     var unused =
         confirmed.whenCompleteAsync(
             (outcome, retriedUntilTheLeaseEnds) -> {
               timer.cancel();
-              exchange.respond(released(held));
+              exchange.respond(released(true));
             },
             loop);
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.agent.RunningAgent.Reply;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
@@ -90,6 +92,37 @@ class TimedHoldsTest {
       post("renew/rival" + id).ok();
       release("rival" + id);
     }
+  }
+
+  @Test
+  void shouldLeaveAGroupByItsReceiptAfterARestart() throws Exception {
+    Object receipt = post("acquire/groups/a%20b?id=x&ttl=30m").ok().get("receipt");
+    agent.restart();
+    Object successor = post("acquire/groups/a%20b?id=y").ok().get("member");
+
+    release("x?receipt=" + receipt);
+
+    assertEquals(Map.of("released", false), post("release/z?receipt=" + receipt).ok());
+    try (var leases = Leases.on(agent.store)) {
+      assertEquals(
+          List.of(successor),
+          leases.group("a b").members().stream().map(Group.Member::id).toList());
+    }
+    release("y");
+  }
+
+  @Test
+  void shouldHonourAReceiptWhileARetryWaitsBehindItsGrant() throws Exception {
+    Object receipt = post("acquire/locks/a?id=x&ttl=30m").ok().get("receipt");
+    agent.restart();
+    var retry = agent.start("POST /v1/acquire/locks/a?id=x&ttl=30m");
+    awaitWaiters(1);
+
+    release("x?receipt=" + receipt);
+
+    assertEquals(410, retry.get().status());
+    post("acquire/locks/a?id=y&wait=20s").ok();
+    release("y");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -130,6 +131,7 @@ class NodeRepairsTest {
             }
           });
       String check = await(Kind.NODE_NOT_READY).command();
+      assertFalse(output.toString(UTF_8).contains("leader"), output::toString);
       disk.full(false);
       awaitNoProblem();
       assertEquals(0, run(check));

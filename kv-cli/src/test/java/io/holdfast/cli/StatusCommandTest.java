@@ -474,6 +474,34 @@ class StatusCommandTest {
     await();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"timeout=10s", "--unset=retries"})
+  void shouldNotUndoASetThatRepeatsTheStoredValue(String revert) throws Exception {
+    status.store().createBucket(BucketConfig.builder("app").build()).put("timeout", "10s");
+    String url = " --url=" + status.url();
+    CommandOutput.of(0, "config stage app timeout=3s retries=1" + url);
+
+    CommandOutput.of(0, "config set app " + revert + url);
+
+    assertTrue(CommandOutput.of(1, "config promote app" + url).contains("would undo"));
+  }
+
+  @Test
+  void shouldCheckTheOtherBucketsIfOneHasMalformedData() throws Exception {
+    for (String name : List.of("a", "a-instances", "b-instances")) {
+      status.store().createBucket(BucketConfig.builder(name).history(2).build());
+    }
+    status.store().bucket("a").put("_staged", "percent=100\nput.a..b=1");
+    status
+        .store()
+        .createBucket(BucketConfig.builder("b").build())
+        .put("_staged", "percent=100\nput.a=1\nwithdrawn=it was refused");
+
+    String printed = CommandOutput.of(1, "status --url=" + status.url());
+
+    assertTrue(printed.contains("withdrawn") && printed.contains("bucket 'a'"), printed);
+  }
+
   /** The settings of a mail server. */
   public record Mail(String host, int port) {}
 

@@ -15,21 +15,16 @@ import java.util.function.Predicate;
 final class StagedWarning {
   private StagedWarning() {}
 
-  /** Warns if the staged change hides any of the keys that a command writes. */
-  static void beforeWrite(PrintWriter err, Bucket bucket, Predicate<String> written)
+  /** Warns if the staged change hides a key that a command writes, and returns whether it does. */
+  static boolean beforeWrite(PrintWriter err, Bucket bucket, Predicate<String> written)
       throws InterruptedException {
     try {
-      Rollout.on(bucket)
-          .staged()
-          .ifPresent(
-              staged ->
-                  print(
-                      err,
-                      bucket,
-                      staged,
-                      staged.values().keySet().stream().filter(written).toList()));
+      StagedChange staged = Rollout.on(bucket).staged().orElse(null);
+      return staged != null
+          && print(err, bucket, staged, staged.values().keySet().stream().filter(written).toList());
     } catch (InvalidArgumentException malformed) {
       // Instances ignore such a change, and it must not block a repair.
+      return false;
     }
   }
 
@@ -39,17 +34,19 @@ final class StagedWarning {
     print(err, bucket, staged, Waiting.on(StagedKeys.read(bucket, staged)).changed());
   }
 
-  private static void print(
+  private static boolean print(
       PrintWriter err, Bucket bucket, StagedChange staged, List<String> hidden) {
-    if (!hidden.isEmpty() && staged.withdrawn().isEmpty()) {
-      err.println(
-          TerminalText.line(
-              "holdfast: warning: the change %s hides the stored value of %s from those instances: discard it with 'holdfast config drop %s'"
-                  .formatted(
-                      StageCommand.text(staged.revision(), staged.audience()),
-                      String.join(", ", hidden),
-                      bucket.name())));
-      err.flush();
+    if (hidden.isEmpty() || !staged.withdrawn().isEmpty()) {
+      return false;
     }
+    err.println(
+        TerminalText.line(
+            "holdfast: warning: the change %s hides the stored value of %s from those instances: discard it with 'holdfast config drop %s'"
+                .formatted(
+                    StageCommand.text(staged.revision(), staged.audience()),
+                    String.join(", ", hidden),
+                    bucket.name())));
+    err.flush();
+    return true;
   }
 }

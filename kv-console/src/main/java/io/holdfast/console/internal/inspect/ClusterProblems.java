@@ -21,7 +21,8 @@ final class ClusterProblems {
 
   static List<Problem> of(ClusterStatus status) {
     var problems = new ArrayList<Problem>();
-    String check = status.cluster().isEmpty() ? "holdfast status" : "holdfast cluster status";
+    boolean standalone = status.cluster().isEmpty();
+    String check = standalone ? "holdfast status" : "holdfast cluster status";
     var releases = new TreeMap<String, String>();
     NodeStatus leader = status.leader().orElse(null);
     if (leader == null) {
@@ -59,8 +60,11 @@ final class ClusterProblems {
                 name,
                 "Node "
                     + name
-                    + " refuses writes: its disk is full, or it cannot reach or keep up with the leader",
-                "Free disk space or reconnect it, and check",
+                    + " refuses writes: its disk is full"
+                    + (standalone
+                        ? " or has failed"
+                        : ", or it cannot reach or keep up with the leader"),
+                "Free disk space, or see its log for another cause, and check",
                 check));
       }
       if (leader != null

@@ -5,6 +5,7 @@ import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
@@ -97,6 +98,13 @@ public final class Problems {
                 ? "bucket '" + name + "': it needs the read right"
                 : "configuration '%s': it needs the read right on it and on '%s'"
                     .formatted(config, name));
+      } catch (InvalidArgumentException malformed) {
+        // What one user has written must not hide the problems of the nodes and the other buckets.
+        skip(
+            "bucket '%s': %s"
+                .formatted(
+                    config == null ? name : config,
+                    message(String.valueOf(malformed.getMessage()))));
       } catch (NotFoundException deleted) {
         // A deleted bucket has no problems.
       }

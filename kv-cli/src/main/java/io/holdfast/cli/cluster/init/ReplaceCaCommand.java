@@ -139,7 +139,7 @@ public final class ReplaceCaCommand extends DirectoryCommand {
   private static void requireBegun(ClusterDirectory cluster) {
     if (!cluster.has(OLD)) {
       throw new NotFoundException(
-          "no replacement of the CA is in progress: to begin one, run the stage 'trust'");
+          "no replacement of the CA is in progress: it has finished, or it has not begun. To begin one, run the stage 'trust'");
     }
   }
 

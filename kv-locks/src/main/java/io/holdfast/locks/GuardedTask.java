@@ -1,5 +1,7 @@
 package io.holdfast.locks;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A task that runs while a lock is held.
  *
@@ -7,7 +9,7 @@ package io.holdfast.locks;
  * @param <X> the exception type
  */
 @FunctionalInterface
-public interface GuardedTask<T, X extends Exception> {
+public interface GuardedTask<T extends @Nullable Object, X extends Exception> {
   /**
    * Runs the task. Pass {@code held.token()} to each protected resource, and return promptly when
    * interrupted.

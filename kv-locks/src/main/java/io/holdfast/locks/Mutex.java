@@ -161,8 +161,8 @@ public interface Mutex {
    * @throws SelfDeadlockException if this thread already owns the lock
    * @throws InterruptedException if interrupted while waiting
    */
-  <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
-      throws X, InterruptedException;
+  <T extends @Nullable Object, X extends Exception> T whileHeld(
+      Duration timeout, GuardedTask<T, X> task) throws X, InterruptedException;
 
   /**
    * Acquires the lock without blocking, starts a task, and releases the lock when the task's stage

@@ -4,6 +4,7 @@ import io.holdfast.kv.FencingToken;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Protects an in-process resource by rejecting tokens lower than the highest seen. The state is not
@@ -33,7 +34,7 @@ public final class FenceGuard {
    * @param <X> the exception type
    */
   @FunctionalInterface
-  public interface Section<T, X extends Exception> {
+  public interface Section<T extends @Nullable Object, X extends Exception> {
     /**
      * Runs the action.
      *
@@ -70,8 +71,8 @@ public final class FenceGuard {
    * @throws StaleTokenException if a higher token was seen; the action does not run
    * @throws InterruptedException if interrupted while waiting; the action does not run
    */
-  public <T, X extends Exception> T call(FencingToken token, Section<T, X> work)
-      throws X, InterruptedException {
+  public <T extends @Nullable Object, X extends Exception> T call(
+      FencingToken token, Section<T, X> work) throws X, InterruptedException {
     section.lockInterruptibly();
     try {
       admit(token);

@@ -9,6 +9,7 @@ import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.hold.HoldWaits;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,8 @@ public final class GuardedSection {
     this.doubtTimeout = session.options.closeTimeout();
   }
 
-  public <T, X extends Exception> T run(GuardedTask<T, X> task) throws X, InterruptedException {
+  public <T extends @Nullable Object, X extends Exception> T run(GuardedTask<T, X> task)
+      throws X, InterruptedException {
     execution.enter();
     held.onLost(reason -> execution.stop());
     T result;

@@ -17,6 +17,7 @@ import io.holdfast.locks.internal.protocol.RequesterId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A mutex with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedMutex implements Mutex {
@@ -105,8 +106,8 @@ public final class QueuedMutex implements Mutex {
   }
 
   @Override
-  public <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
-      throws X, InterruptedException {
+  public <T extends @Nullable Object, X extends Exception> T whileHeld(
+      Duration timeout, GuardedTask<T, X> task) throws X, InterruptedException {
     var holds = registry.threadHolds();
     try (var held = acquire(timeout)) {
       var own = holds.enter(held, ThreadHolds.Source.SECTION);

@@ -30,6 +30,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
@@ -56,6 +57,21 @@ class StartUpTest {
     @DistributedLock(name = "a")
     Flux<String> run() {
       return Flux.empty();
+    }
+  }
+
+  static class Launching {
+    @DistributedLock("a")
+    kotlinx.coroutines.Job run() {
+      return new kotlinx.coroutines.Job() {};
+    }
+  }
+
+  static class HiddenReactive {
+    @Bean
+    @Lazy
+    Object hidden() {
+      return new Reactive();
     }
   }
 
@@ -211,6 +227,20 @@ class StartUpTest {
     fails("CREATE TABLE holdfast_fence", Fenced.class, Applications.MEMORY);
     fails(
         "holdfast.leader.election", Leading.class, Applications.MEMORY, "spring.application.name=");
+  }
+
+  @Test
+  void shouldRefuseAMethodThatReturnsACoroutine() {
+    fails("use mono", Launching.class, Applications.MEMORY);
+  }
+
+  @Test
+  void shouldRefuseTheCallOfAReactiveMethodWhoseClassWasUnknownAtStartup() {
+    try (var context = Applications.start(HiddenReactive.class, Applications.MEMORY)) {
+      var bean = (Reactive) context.getBean("hidden");
+      var failure = assertThrows(IllegalStateException.class, bean::run);
+      assertTrue(failure.getMessage().contains("Return a Mono"), failure.getMessage());
+    }
   }
 
   @Test

@@ -12,14 +12,11 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
@@ -82,14 +79,6 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
   private void inspect(String name, Class<?> bean, Method method) {
     Class<?> result = method.getReturnType();
     if (intercepts(method, DistributedLock.class)) {
-      if (KotlinDetector.isSuspendingFunction(method)
-          || (!CompletionStage.class.isAssignableFrom(result)
-              && !Libraries.isMono(result)
-              && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
-        throw new SetupException(
-            "@DistributedLock cannot protect the reactive method " + method + ".",
-            "Return a Mono or a CompletableFuture.");
-      }
       locks.prepare(method);
     }
     if (intercepts(method, LeaderOnly.class)) {

@@ -166,7 +166,7 @@ public final class DurableStore {
       ReplicatedLog log) {
     var storage = spec.storage();
     logger.info(
-        "Opened {}: {} of cluster {}, log entries {} to {}, {} buckets",
+        "Opened {}: {}, storage identity {}, log entries {} to {}, {} buckets",
         options.dataDirectory(),
         spec.description(),
         storage.directory().identity().clusterId(),

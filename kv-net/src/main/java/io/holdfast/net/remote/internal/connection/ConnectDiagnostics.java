@@ -44,7 +44,7 @@ record ConnectDiagnostics(
   HoldfastException explain() {
     List<String> reasons = servers.stream().map(this::reason).distinct().toList();
     String text =
-        "no server answers at "
+        "cannot connect to "
             + String.join(",", servers.stream().map(ServerUrl::toString).toList())
             + ": "
             + String.join("; ", reasons);

@@ -20,7 +20,7 @@ class ConnectDiagnosticsTest {
     String said = said("nats://no-such-host.invalid:4222");
 
     assertEquals(
-        "no server answers at nats://no-such-host.invalid:4222: host 'no-such-host.invalid' is unknown, check its spelling",
+        "cannot connect to nats://no-such-host.invalid:4222: host 'no-such-host.invalid' is unknown, check its spelling",
         said);
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.openjdk.jcstress.annotations.Actor;
@@ -83,14 +84,20 @@ public class MoveAgainstCloseTest {
   }
 
   private final class Task implements TermHandler {
+    private final Set<Leadership> terms = ConcurrentHashMap.newKeySet();
+
     @Override
     public void elected(TermLoop loop, Leadership term) {
+      terms.add(term);
       mostRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
     }
 
     @Override
     public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
-      running.decrementAndGet();
+      // A moved term is revoked again when its hold ends.
+      if (terms.remove(term)) {
+        running.decrementAndGet();
+      }
       afterwards.run();
     }
 

@@ -9,8 +9,8 @@ public interface TermHandler {
   void elected(TermLoop loop, Leadership term);
 
   /**
-   * Stops the work, and runs {@code afterwards} when it has stopped. After an error, this may be
-   * called again, or for a term whose work has not started.
+   * Stops the work, and runs {@code afterwards} when it has stopped. This may be called again for
+   * the same term, and after an error for a term whose work has not started.
    */
   void revoked(Leadership term, Revocation reason, Runnable afterwards);
 

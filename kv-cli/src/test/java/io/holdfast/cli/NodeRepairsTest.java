@@ -149,7 +149,6 @@ class NodeRepairsTest {
     HoldfastNode second = start(node("n2").cluster(peers).newCluster());
     awaitNoProblem();
     var cluster = observed.cluster().orElseThrow();
-    Eventually.until(LONG, "the member list", () -> Waiting.on(cluster.status()).version() > 0);
     if (!Waiting.on(cluster.status()).leader().orElseThrow().name().equals("n1")) {
       Waiting.on(cluster.transfer("n1"));
     }

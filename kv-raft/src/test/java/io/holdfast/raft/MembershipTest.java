@@ -73,6 +73,18 @@ class MembershipTest {
     }
   }
 
+  @Test
+  void shouldAddANodeAsSoonAsANewClusterAcceptsWrites() throws Exception {
+    for (String name : List.of("n1", "n2", "n3")) {
+      open(name, ClusterOptions.of(name, three()).begin());
+    }
+    once(() -> store("n1").createBucket(BucketConfig.of("B")));
+
+    now(cluster("n1").add("n4", address("n4")));
+
+    until("n2", status -> status.version() == 2 && status.nodes().size() == 4);
+  }
+
   private Map<String, InetSocketAddress> three() {
     var three = new TreeMap<>(nodes.addresses());
     three.keySet().retainAll(List.of("n1", "n2", "n3"));

@@ -23,19 +23,18 @@ final class MemberListUpdater {
     return edit(change, ATTEMPTS);
   }
 
-  /** Reads the member list linearizably. */
+  /** Reads the member list linearizably. In a new cluster, writes the founders' list first. */
   CompletableFuture<Roster> read() {
-    return log.readBarrier()
-        .thenApply(
-            fresh -> {
-              Roster now = book.roster();
-              if (now.version() == 0) {
-                throw new UnavailableException(
-                    "the member list has not been written yet: try again when the cluster has a "
-                        + "leader");
-              }
-              return now;
-            });
+    return current()
+        .thenCompose(
+            now ->
+                now.version() == 0
+                    ? write(now).thenCompose(first -> current())
+                    : CompletableFuture.completedFuture(now));
+  }
+
+  private CompletableFuture<Roster> current() {
+    return log.readBarrier().thenApply(fresh -> book.roster());
   }
 
   private CompletableFuture<Roster> edit(UnaryOperator<Roster> change, int attempts) {

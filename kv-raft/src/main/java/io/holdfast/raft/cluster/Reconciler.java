@@ -1,7 +1,6 @@
 package io.holdfast.raft.cluster;
 
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.command.Command;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Voters;
 import java.net.InetSocketAddress;
@@ -94,14 +93,11 @@ final class Reconciler {
   private boolean begin() {
     Roster roster = book.roster();
     if (log.leads()) {
-      return roster.version() == 0 ? writeFirst(roster) : changeVoters(roster);
+      return roster.version() == 0
+          ? track(edits.read(), "write the initial member list")
+          : changeVoters(roster);
     }
     return moveSelf(roster);
-  }
-
-  private boolean writeFirst(Roster founding) {
-    return track(
-        log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
   }
 
   private boolean changeVoters(Roster roster) {

@@ -145,7 +145,7 @@ final class NodeAssembly {
     var quota = new QuotaManager(node, configured == null ? null : configured.bytes(), scheduler);
     quota.start();
     Optional<ClusterStatusPoller> poller =
-        node.cluster().map(cluster -> new ClusterStatusPoller(cluster, scheduler));
+        node.cluster().map(cluster -> new ClusterStatusPoller(cluster::status, scheduler));
     var reports =
         new CredentialReports(settings.name(), certificates, store, node.link().orElse(null));
     NatsServer server =

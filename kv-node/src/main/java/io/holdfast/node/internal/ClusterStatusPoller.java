@@ -1,6 +1,5 @@
 package io.holdfast.node.internal;
 
-import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
@@ -8,22 +7,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the cluster status once a second, from the first subscription until the scheduler closes.
+ * Reads the cluster status repeatedly, from the first subscription until the scheduler closes.
  * Listeners are called one at a time and must not block.
  */
 public final class ClusterStatusPoller {
   private static final Logger log = LoggerFactory.getLogger(ClusterStatusPoller.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  private final ClusterControl cluster;
+  /** A node serves clients as soon as it has a leader, and must then name its peers to them. */
+  private static final Duration INTERVAL_WITHOUT_LEADER = Duration.ofMillis(100);
+
+  private final Supplier<CompletableFuture<ClusterStatus>> cluster;
   private final Scheduler scheduler;
   private final List<Consumer<ClusterStatus>> listeners = new CopyOnWriteArrayList<>();
 
-  public ClusterStatusPoller(ClusterControl cluster, Scheduler scheduler) {
+  public ClusterStatusPoller(
+      Supplier<CompletableFuture<ClusterStatus>> cluster, Scheduler scheduler) {
     this.cluster = cluster;
     this.scheduler = scheduler;
   }
@@ -39,14 +43,20 @@ public final class ClusterStatusPoller {
   private void poll() {
     var unused =
         CompletableFuture.completedFuture(cluster)
-            .thenCompose(ClusterControl::status)
-            .thenAccept(status -> listeners.forEach(listener -> listener.accept(status)))
+            .thenCompose(Supplier::get)
+            .thenApply(this::publish)
             .whenComplete(
-                (done, failure) -> {
+                (pause, failure) -> {
                   if (failure != null) {
                     log.debug("Could not read the cluster status", failure);
                   }
-                  scheduler.schedule(INTERVAL, this::poll);
+                  scheduler.schedule(failure == null ? pause : INTERVAL, this::poll);
                 });
+  }
+
+  /** Returns the time until the next reading. */
+  private Duration publish(ClusterStatus status) {
+    listeners.forEach(listener -> listener.accept(status));
+    return status.leader().isPresent() ? INTERVAL : INTERVAL_WITHOUT_LEADER;
   }
 }

@@ -23,6 +23,9 @@ import io.holdfast.raft.storage.ForwardingDisk;
 import io.holdfast.raft.write.BatchLimits;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -102,6 +105,8 @@ class WriteOrderTest {
         PATIENCE, HoldfastException.class, () -> first.store().openOrCreateBucket(BUCKET));
     var clients = new ArrayList<KeyValueStore>();
     for (HoldfastNode node : nodes.values()) {
+      // A client with one URL can fail over only to the addresses that its node has named.
+      Eventually.until(PATIENCE, "the addresses of all nodes", () -> advertisedBy(node) == 3);
       clients.add(connect(node.url().orElseThrow()));
     }
     String leader =
@@ -146,6 +151,17 @@ class WriteOrderTest {
       assertEquals(List.of(), client.differences().stream().limit(5).toList(), "seed " + seed);
     }
     assertTrue(applied >= 100, "only " + applied + " writes were applied");
+  }
+
+  private static int advertisedBy(HoldfastNode node) throws IOException, InterruptedException {
+    Connection connection =
+        Nats.connect(
+            Options.builder().server(node.url().orElseThrow()).connectionTimeout(PATIENCE).build());
+    try {
+      return connection.getServerInfo().getConnectURLs().size();
+    } finally {
+      connection.close();
+    }
   }
 
   private KeyValueStore connect(String url) throws InterruptedException {

@@ -3,14 +3,8 @@ package io.holdfast.cli.agent;
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
-import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.Condition;
-import io.holdfast.kv.Headers;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.Operation;
-import io.holdfast.kv.Transaction;
-import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Hold;
@@ -20,13 +14,11 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.internal.protocol.GroupKeys;
-import io.holdfast.locks.internal.protocol.MarkerTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -173,11 +165,7 @@ final class Clients {
   CompletableFuture<Boolean> release(Receipt receipt) {
     String name = receipt.name();
     if (receipt.kind() == Kind.GROUP) {
-      String key = GroupKeys.of(name).key(receipt.claim());
-      return store
-          .bucketAsync(Leases.BUCKET)
-          .thenCompose(bucket -> removeMember(bucket, key))
-          .toCompletableFuture();
+      return GroupKeys.of(name).evict(store, receipt.claim()).toCompletableFuture();
     }
     if (receipt.kind() == Kind.LOCK || receipt.kind() == Kind.ELECTION) {
       Locks client = receipt.kind() == Kind.LOCK ? locks : elections;
@@ -190,20 +178,6 @@ final class Clients {
     return shared
         .statusAsync()
         .thenCompose(status -> evict(status.holders().stream(), receipt, shared::evictAsync));
-  }
-
-  /** Leaves the member's lease, which owns nothing else, to expire. */
-  private CompletionStage<Boolean> removeMember(Bucket bucket, String key) {
-    if (!store.capabilities().ownedKeys()) {
-      // Plain NATS has no transactions, and the bucket's TTL removes the marker.
-      return bucket
-          .getAsync(key)
-          .thenCompose(found -> bucket.purgeAsync(key).thenApply(purged -> found.isPresent()));
-    }
-    var removal =
-        Transaction.when(new Condition.KeyLive(key))
-            .then(new Operation.Purge(key, Headers.NONE, MarkerTimes.MARKER));
-    return bucket.commitAsync(removal.build()).thenApply(Result.Committed.class::isInstance);
   }
 
   private static CompletableFuture<Boolean> evict(

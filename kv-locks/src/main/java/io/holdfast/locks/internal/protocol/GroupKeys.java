@@ -1,15 +1,22 @@
 package io.holdfast.locks.internal.protocol;
 
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
+import io.holdfast.locks.Leases;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The keys of one group; see {@code docs/contributing/lock-protocol.md}.
@@ -52,6 +59,35 @@ public record GroupKeys(String name, String prefix) {
   public static WriteOptions options(LeaseRef lease, String owner) {
     var headers = Headers.of(LeaseRecord.OWNER, LockKeys.encode(owner));
     return WriteOptions.DEFAULT.ownedBy(lease).headers(headers);
+  }
+
+  /**
+   * Removes a member, and completes with whether it was there. Its lease, which owns nothing else,
+   * is left to expire.
+   */
+  public CompletionStage<Boolean> evict(KeyValueStore store, String id) {
+    String key = key(id);
+    return store
+        .bucketAsync(Leases.BUCKET)
+        .thenCompose(
+            bucket ->
+                store.capabilities().ownedKeys() ? purge(bucket, key) : purgePlain(bucket, key));
+  }
+
+  private static CompletionStage<Boolean> purge(Bucket bucket, String key) {
+    var removal =
+        Transaction.when(new Condition.KeyLive(key))
+            .then(new Operation.Purge(key, Headers.NONE, MarkerTimes.MARKER));
+    return bucket
+        .commitAsync(removal.build())
+        .thenApply(Transaction.Result.Committed.class::isInstance);
+  }
+
+  /** Plain NATS has no transactions, and the bucket's TTL removes the marker. */
+  private static CompletionStage<Boolean> purgePlain(Bucket bucket, String key) {
+    return bucket
+        .getAsync(key)
+        .thenCompose(found -> bucket.purgeAsync(key).thenApply(purged -> found.isPresent()));
   }
 
   public Group.Member member(Entry entry) {

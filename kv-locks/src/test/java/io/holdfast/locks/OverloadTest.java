@@ -111,6 +111,22 @@ class OverloadTest {
   }
 
   @Test
+  void shouldReplaceASharedTicketWithoutARefusedAcquire() {
+    var client = clients(1, ROUND_TRIP).get(0);
+    int capacity = capacity(i -> Recipe.SEMAPHORE, List.of(client));
+    IntConsumer caller = i -> call(Recipe.SEMAPHORE, client, Exit.TIMEOUT, i);
+    arrive(2 * capacity, 3, caller);
+    int messages = client.link.messages();
+    int grants = granted.size();
+
+    arrive(2 * capacity, 3, caller);
+
+    double perGrant = (client.link.messages() - messages) / (double) (granted.size() - grants);
+    // A refused immediate acquire would be the seventh.
+    assertEquals(6, perGrant, 0.2);
+  }
+
+  @Test
   void shouldSustainTheThroughputOfBothReadersAndWritersUnderOverload() {
     var client = clients(1, ROUND_TRIP).get(0);
     IntFunction<Recipe> mix = i -> i % 3 == 0 ? Recipe.WRITER : Recipe.READER;

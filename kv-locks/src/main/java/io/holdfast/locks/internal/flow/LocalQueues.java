@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The waiters of one client, by queue and ticket revision. Only the oldest waiter in each queue is
@@ -39,6 +40,12 @@ public final class LocalQueues {
   public Place joinLast(String queue, Waiter waiter) {
     var places = queues.get(queue);
     return join(queue, places == null ? 0 : places.lastKey() + 1, waiter);
+  }
+
+  /** Returns the newest waiter in {@code queue}, or null. */
+  public @Nullable Waiter newest(String queue) {
+    var places = queues.get(queue);
+    return places == null ? null : places.lastEntry().getValue().waiter;
   }
 
   /** Returns the oldest waiters in {@code queue} whose tickets are older than {@code revision}. */

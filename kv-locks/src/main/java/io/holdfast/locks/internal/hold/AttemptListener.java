@@ -10,4 +10,9 @@ public interface AttemptListener extends Caller {
    * caller's wait then failed because of the queue, not because of one long hold.
    */
   default void missed() {}
+
+  /** Returns whether the ticket works for any of the client's callers, as in an overload. */
+  default boolean isShared() {
+    return false;
+  }
 }

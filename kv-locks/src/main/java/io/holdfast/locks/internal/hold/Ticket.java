@@ -166,6 +166,11 @@ final class Ticket implements AttemptListener {
   }
 
   @Override
+  public boolean isShared() {
+    return owner.caller() == null;
+  }
+
+  @Override
   public boolean hasLeft() {
     Caller caller = owner.caller();
     return caller != null && caller.hasLeft();

@@ -79,11 +79,20 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
 
   @Override
   public void begin() {
-    if (admission.isKnown()) {
-      tryImmediate();
-    } else {
+    if (!admission.isKnown()) {
       refresh();
+    } else if (queueing && listener.isShared() && hasWaiterAhead()) {
+      // A caller's own ticket must not skip a step, or it could overtake an earlier caller's.
+      queue();
+    } else {
+      tryImmediate();
     }
+  }
+
+  /** The store would refuse an immediate acquire, and a refusal also costs a log entry. */
+  private boolean hasWaiterAhead() {
+    return lease.queues().newest(keys.line()) instanceof SharedAttempt other
+        && !other.requests.over();
   }
 
   @Override

@@ -27,10 +27,15 @@ final class MemberListUpdater {
   CompletableFuture<Roster> read() {
     return current()
         .thenCompose(
-            now ->
-                now.version() == 0
-                    ? write(now).thenCompose(first -> current())
-                    : CompletableFuture.completedFuture(now));
+            now -> now.version() == 0 ? writeFirst(now) : CompletableFuture.completedFuture(now));
+  }
+
+  private CompletableFuture<Roster> writeFirst(Roster founders) {
+    // A follower that was restarted with only its own address must not remove the other nodes.
+    if (!log.leads() && !founders.members().containsAll(book.voters())) {
+      throw new UnavailableException("the leader has not written the member list yet: try again");
+    }
+    return write(founders).thenCompose(first -> current());
   }
 
   private CompletableFuture<Roster> current() {

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code holdfast doctor} on the files of a real store, and {@code server --heal}. */
 @Tag("G12")
 @Tag("G13")
+@Tag("extended")
 class DoctorCommandTest {
   private final PrintStream realOut = System.out;
   private final PrintStream realErr = System.err;

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code elect} commands: what they run, what they print and how they exit. */
 @Timeout(60)
+@Tag("extended")
 class ElectCommandTest {
   private final PrintStream realOut = System.out;
   private final PrintStream realErr = System.err;

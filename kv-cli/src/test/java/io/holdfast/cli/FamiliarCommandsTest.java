@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.BucketConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands and words that users know from other tools. */
+@Tag("extended")
 class FamiliarCommandsTest {
   @Test
   void shouldAcceptTheSubcommandNamesOfTheNatsCli() {

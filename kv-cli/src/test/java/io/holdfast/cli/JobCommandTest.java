@@ -10,11 +10,13 @@ import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The commands on jobs: what they print, what they do, and how they exit. */
 @Timeout(60)
+@Tag("extended")
 class JobCommandTest {
   private static final Duration LONG = Duration.ofSeconds(50);
 

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The {@code kv} commands: what they print and how they exit. */
 @Timeout(60)
+@Tag("extended")
 class KvCommandTest {
   private CommandsOnAServer kv;
 

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The commands that look at locks from outside: what they print, and how they exit. */
 @Timeout(60)
+@Tag("extended")
 class LockCommandTest {
   private static final Duration LONG = Duration.ofSeconds(50);
 

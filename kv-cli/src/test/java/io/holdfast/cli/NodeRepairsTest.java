@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the remedies for nodes and restores, which end in a command that checks the result. */
 @Timeout(180)
+@Tag("extended")
 class NodeRepairsTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -62,7 +63,6 @@ class NodeRepairsTest {
   }
 
   @Test
-  @Tag("extended")
   @Repairs({Kind.NO_LEADER, Kind.NODE_DOWN, Kind.NODE_CHANGING})
   void shouldReportDownOrJoiningNodesUntilTheyStart() throws Exception {
     List<InetSocketAddress> addresses = OwnAddress.choose().free(3);
@@ -115,7 +115,6 @@ class NodeRepairsTest {
   }
 
   @Test
-  @Tag("extended")
   @Repairs(Kind.NODE_NOT_READY)
   void shouldReportTheFullDiskOfAStandaloneServer() throws Exception {
     var disk = new TroubledDisk();
@@ -140,7 +139,6 @@ class NodeRepairsTest {
   }
 
   @Test
-  @Tag("extended")
   @Repairs(Kind.NODE_LAGGING)
   void shouldReportAFollowerThatStopsApplying() throws Exception {
     List<InetSocketAddress> addresses = OwnAddress.choose().free(2);
@@ -179,7 +177,6 @@ class NodeRepairsTest {
   }
 
   @Test
-  @Tag("extended")
   @Repairs(Kind.MIXED_RELEASES)
   @SuppressWarnings("try") // The older node only has to run.
   void shouldReportMixedReleasesUntilTheLastNodeIsUpgraded() throws Exception {

@@ -36,12 +36,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Covers {@code cluster init}, {@code server --check} and the reports of missing rights. */
 @Timeout(60)
+@Tag("extended")
 class SecuredClusterTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

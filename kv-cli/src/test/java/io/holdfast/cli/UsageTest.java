@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people read who mistype a command line or ask for help; no server is needed for that. */
 @Timeout(30) // A server that is not refused would run on.
+@Tag("extended")
 class UsageTest {
   private final PrintStream realOut = System.out;
   private final PrintStream realErr = System.err;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * back, and ends at what the store has. Every other one has no checks between changes to help it.
  * {@code -Dholdfast.schedules=N} runs more of them, {@code -Dholdfast.seed=S} a single one.
  */
+@Tag("extended")
 class FollowingSimulationTest {
   private static final int SCHEDULES =
       Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 300);

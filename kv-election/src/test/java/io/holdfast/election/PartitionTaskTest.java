@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 /** Blocking tasks on real threads. Each step waits for the one before. */
 @Tag("G50")
 @Timeout(60)
+@Tag("extended")
 class PartitionTaskTest {
   private static final Duration TTL = Duration.ofSeconds(4);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules that all asynchronous calls of a lock client follow. */
+@Tag("extended")
 class AsyncCallsTest {
   /** {@code limited} is false for a call that frees something, which is never refused. */
   record Call(String name, boolean limited, Function<AsyncCallsTest, CompletableFuture<?>> start) {
@@ -120,7 +121,6 @@ class AsyncCallsTest {
   }
 
   @Test
-  @Tag("extended")
   void shouldRejectCallsImmediatelyWhenTooManyArePending() {
     var waits =
         Stream.generate(() -> latch.awaitAsync(LONG)).limit(Locks.MAX_PENDING_CALLS).toList();

@@ -12,12 +12,14 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What people report of other lock libraries, as far as it is not another test's already; {@code
  * docs/contributing/troubles.md} has them all.
  */
+@Tag("extended")
 class LockTroublesTest {
   private final LockWorld world = new LockWorld(12);
   private final LockWorld.Peer alice = world.peer("alice");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a process pays for ten thousand locks that it holds. */
+@Tag("extended")
 class ManyLocksTest {
   private static final int LOCKS = 10_000;
   private static final long BYTES_EACH = 2 * 1024;
@@ -53,7 +54,6 @@ class ManyLocksTest {
 
   /** The name alone would take more, in the store or in its client. */
   @Test
-  @Tag("extended")
   void shouldRetainNoStateForReleasedLocks() {
     takeInTurn("first", 2_000);
     long before = heap();

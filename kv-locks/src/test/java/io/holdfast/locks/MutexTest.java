@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("G30")
+@Tag("extended")
 class MutexTest {
   private final LockWorld world = new LockWorld(1);
   private final LockWorld.Peer alice = world.peer("alice");

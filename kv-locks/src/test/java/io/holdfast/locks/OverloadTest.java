@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** More callers than a lock or a store can serve, behind a fixed round trip. */
 @Tag("G35")
+@Tag("extended")
 class OverloadTest {
   private static final Duration ROUND_TRIP = ofMillis(4);
   private static final Duration WORK = ofMillis(5);
@@ -201,7 +202,6 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("extended")
   void shouldSustainMutexThroughputWhileCallersOnManyClientsGiveUp(Exit exit) {
     var clients = clients(100, ROUND_TRIP);
 
@@ -342,7 +342,6 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("extended")
   void shouldRejectExcessAcquiresOfFreeLocksToSustainThroughput(Exit exit) {
     var client = clients(1, ofMillis(100)).get(0);
     var patience = ofSeconds(1);

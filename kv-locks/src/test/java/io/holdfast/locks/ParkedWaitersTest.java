@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Waiters that send nothing while an older one of their client waits are not forgotten. */
 @Tag("G30")
+@Tag("extended")
 class ParkedWaitersTest {
   private static final int SEEDS = Boolean.getBoolean("holdfast.soak") ? 1_000 : 5;
 

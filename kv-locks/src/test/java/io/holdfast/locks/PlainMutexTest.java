@@ -36,9 +36,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a mutex does on a store of single writes, in virtual time. */
+@Tag("extended")
 class PlainMutexTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 

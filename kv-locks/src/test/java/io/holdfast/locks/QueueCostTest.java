@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A waiter costs the same messages and bytes at any queue length. */
 @Tag("G30")
+@Tag("extended")
 class QueueCostTest {
   private record Cost(double messages, double bytes) {
     static Cost of(List<LockWorld.Peer> clients, double waiters) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * close. Whenever the calls stop, each must end, and nothing of them may remain.
  */
 @Tag("G30")
+@Tag("extended")
 class WaitingCallersTest {
   private static final int SEEDS =
       Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 2_000 : 50);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three durable stores in this JVM that are one cluster, each with its own files, over TCP. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ClusterStoreTest {
   @TempDir Path folder = Path.of("");
   private TestCluster nodes;
@@ -150,7 +151,6 @@ class ClusterStoreTest {
   /** What it missed is in nobody's log any more. */
   @Test
   @Tag("G18")
-  @Tag("extended")
   void shouldCatchUpALaggingNodeWithASnapshot() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     store(1).bucket("B").put("before", "v");
@@ -187,7 +187,6 @@ class ClusterStoreTest {
 
   @Test
   @Tag("G1")
-  @Tag("extended")
   void shouldRejectWritesAndLinearizableReadsWithoutAQuorum() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     Bucket alone = store(1).bucket("B");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 @Tag("G35")
+@Tag("extended")
 class DescriptorShortageTest {
   @TempDir Path folder = Path.of("");
 

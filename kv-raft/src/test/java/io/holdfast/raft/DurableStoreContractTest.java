@@ -3,8 +3,10 @@ package io.holdfast.raft;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.testkit.KeyValueStoreContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class DurableStoreContractTest extends KeyValueStoreContract {
   private final Path folder;
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G15")
 @Tag("G16")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class DurableStoreFaultTest {
   private static final int HALF_MEBIBYTE = 512 << 10;
 
@@ -93,7 +94,6 @@ class DurableStoreFaultTest {
 
   /** The snapshot finds the files closed when its disk answers at last. */
   @Test
-  @Tag("extended")
   void shouldNotTreatACloseDuringASnapshotAsAFault() throws InterruptedException {
     var threads = Executors.newCachedThreadPool();
     var release = new CountDownLatch(1);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G9")
 @Tag("G18")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class DurableStoreSnapshotTest {
   private static final int ENTRIES = 50;
 

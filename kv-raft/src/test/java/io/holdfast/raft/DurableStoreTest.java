@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("G5")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class DurableStoreTest {
   private final Path folder;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G25")
 @Tag("G26")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class DurableStoreTimeTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 

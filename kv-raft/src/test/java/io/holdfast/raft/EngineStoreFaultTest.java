@@ -4,11 +4,13 @@ import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.EngineGroup;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same promises where the engine runs the group. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class EngineStoreFaultTest extends DurableStoreFaultTest {
   EngineStoreFaultTest(@TempDir Path folder) {
     super(folder);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G15")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FullDiskTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final int SEGMENT_BYTES = LogOptions.SEGMENT_BYTES;

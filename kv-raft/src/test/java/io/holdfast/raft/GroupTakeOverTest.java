@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G9")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class GroupTakeOverTest {
   private static final int ROUNDS = 6;
   private static final int PUTS = 40;

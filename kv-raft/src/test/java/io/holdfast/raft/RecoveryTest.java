@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("G46")
 @Timeout(120)
+@Tag("extended")
 class RecoveryTest {
   private static final Recovery RECOVERY = Recovery.with(RecoveryOptions.DEFAULT);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("G33")
+@Tag("extended")
 class SlowLeaderTest {
   @TempDir Path folder = Path.of("");
 

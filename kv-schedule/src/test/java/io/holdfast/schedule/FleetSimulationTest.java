@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * for a single one. Each is confined to one thread; several run beside each other.
  */
 @Tag("G45")
+@Tag("extended")
 class FleetSimulationTest {
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 200 : 10;
 
@@ -79,7 +80,6 @@ class FleetSimulationTest {
   }
 
   @Test
-  @Tag("extended")
   void shouldProduceTheSameTraceForTheSameSeed() {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "seed " + seed);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows docs/guide/getting-started.md: what it has the reader write compiles, runs and passes.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class GettingStartedTest {
   private static final Path PAGE = Pages.ROOT.resolve("docs/guide/getting-started.md");
 

@@ -18,10 +18,12 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A sample that is a test: what kv-junit gives to the tests of an application. */
 @HoldfastTest
+@Tag("extended")
 class JUnitSampleTest {
   @Test
   void shouldServeTheOfficialNatsClient(HoldfastServer server, KeyValueStore store)

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the pages for people show is what there is. */
+@Tag("extended")
 class PagesTest {
   private static final Path SOURCES = Path.of("src", "main", "java", "io", "holdfast", "samples");
 

@@ -28,10 +28,12 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each sample does what it says. */
+@Tag("extended")
 class SamplesTest {
   @Test
   void shouldWriteUnderTheMutex(@TempDir Path directory) throws InterruptedException {

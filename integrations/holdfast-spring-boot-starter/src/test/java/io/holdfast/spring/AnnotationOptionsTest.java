@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
@@ -31,6 +32,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 
 @Timeout(60)
+@Tag("extended")
 class AnnotationOptionsTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final List<String> observed = new CopyOnWriteArrayList<>();

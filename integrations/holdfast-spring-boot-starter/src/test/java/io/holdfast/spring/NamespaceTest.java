@@ -19,6 +19,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,6 +29,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** Two applications on one server, with ShedLock tasks and registry keys of the same names. */
 @Timeout(60)
+@Tag("extended")
 class NamespaceTest {
   private static final String OWN = "holdfast.integrations.namespace=${spring.application.name}";
   private static final String WARNING = "Application 'orders' holds lock";

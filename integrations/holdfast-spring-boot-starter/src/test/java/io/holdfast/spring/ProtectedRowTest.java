@@ -47,6 +47,7 @@ import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Mono;
 
 @Timeout(60)
+@Tag("extended")
 class ProtectedRowTest {
   private static ConfigurableApplicationContext context;
   private static Bank bank;

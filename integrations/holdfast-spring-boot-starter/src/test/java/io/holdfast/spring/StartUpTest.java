@@ -42,6 +42,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Timeout(60)
+@Tag("extended")
 class StartUpTest {
   static class FinalMethod {
     @DistributedLock(name = "a")
@@ -293,7 +294,6 @@ class StartUpTest {
   }
 
   @Test
-  @Tag("extended")
   void startsDuringAnOutageAndReportsIt() throws Exception {
     var gone = HoldfastNode.builder().memory().listen(0).start();
     String url = Applications.url(gone);

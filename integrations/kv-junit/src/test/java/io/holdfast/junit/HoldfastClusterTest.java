@@ -9,12 +9,14 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster that loses a node, and gets it back. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class HoldfastClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Several processes in the time of one test. */
 @HoldfastTest
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class HoldfastProcessTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 

@@ -14,11 +14,13 @@ import io.nats.client.Options;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a test that passes must not leave behind. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LeftoversTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -5,7 +5,9 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class RemoteLocksTest extends LocksContract {
   private final HoldfastNode node = HoldfastNode.builder().memory().listen(0).start();
   private final KeyValueStore store;

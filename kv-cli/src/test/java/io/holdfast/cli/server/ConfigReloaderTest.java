@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("G42")
 @Timeout(60)
+@Tag("extended")
 class ConfigReloaderTest {
   @TempDir Path directory;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("G44")
 @Timeout(60)
+@Tag("extended")
 class HttpsTest {
   @TempDir Path directory;
 

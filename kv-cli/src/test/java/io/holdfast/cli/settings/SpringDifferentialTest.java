@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.io.FileSystemResource;
 
 /** Compares imports and exports of generated files with what Spring Boot reads from them. */
+@Tag("extended")
 class SpringDifferentialTest {
   private static final int SEEDS = Integer.getInteger("holdfast.seeds", 100);
   private static final String[] PIECES =

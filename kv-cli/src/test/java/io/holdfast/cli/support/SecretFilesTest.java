@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passes secrets, keys and users as people and other tools save them. */
 @Timeout(120)
+@Tag("extended")
 class SecretFilesTest {
   private static final String CHECK = "server --check -c DIR/n1/holdfast.conf";
   private static final String TOKEN = "sécret";

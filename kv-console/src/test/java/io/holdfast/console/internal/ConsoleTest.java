@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Tag("extended")
 class ConsoleTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final User ADMIN = User.withPassword("admin", "pw", Permissions.ALL);
@@ -189,7 +190,6 @@ class ConsoleTest {
   }
 
   @Test
-  @Tag("extended")
   void shouldPageAndSearchLargeListings() throws Exception {
     for (int i = 0; i < 100_000; i++) {
       settings.put("key-" + (100_000 + i * 7919L % 100_000), "value");

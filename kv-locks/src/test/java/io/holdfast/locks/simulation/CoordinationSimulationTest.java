@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * for more of them, {@code -Dholdfast.seed=S} for a single one. Each is confined to one thread;
  * several run beside each other.
  */
+@Tag("extended")
 class CoordinationSimulationTest {
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 300 : 20;
 
@@ -133,7 +134,6 @@ class CoordinationSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("extended")
   void shouldReplayTheSameScheduleForASeed(Recipe recipe) {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(recipe, seed).trace(), replay(recipe, seed).trace(), "seed " + seed);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("G28")
 @Tag("G29")
 @Tag("G30")
+@Tag("extended")
 class MutexSimulationTest {
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 20_000 : 100;
   private static final int PLAIN_SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 500 : 20;
@@ -62,7 +63,6 @@ class MutexSimulationTest {
   }
 
   @Test
-  @Tag("extended")
   void shouldReplayTheSameScheduleForASeed() {
     for (long seed = 1; seed <= 20; seed++) {
       assertEquals(trace(seed), trace(seed), "trace of seed " + seed);

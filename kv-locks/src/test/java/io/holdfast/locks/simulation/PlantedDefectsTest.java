@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("G27")
 @Tag("G29")
 @Tag("G30")
+@Tag("extended")
 class PlantedDefectsTest {
   /** A checker that needs more schedules than this to see its defect is too weak. */
   private static final int ENOUGH_SCHEDULES = 300;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * is confined to one thread; several run beside each other.
  */
 @Tag("G30")
+@Tag("extended")
 class SharedSimulationTest {
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_500 : 30;
 
@@ -52,7 +53,6 @@ class SharedSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("extended")
   void shouldReplayTheSameScheduleForASeed(Discipline discipline) {
     for (long seed = 1; seed <= 10; seed++) {
       assertEquals(

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /** Many clients log in together from one address, with the right password. */
 @Tag("G35")
 @Timeout(60)
+@Tag("extended")
 class LoginRushTest {
   private static final String HASH = Secret.hashOf("right");
   private static final int CLIENTS = 100;

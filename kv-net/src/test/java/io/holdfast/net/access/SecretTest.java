@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The hashes were made by the crypt function of a C library. */
 @Tag("G39")
+@Tag("extended")
 class SecretTest {
   private static final String HASH = "$04$abcdefghijklmnopqrstuujydOTSfIH/d5oUHpsygqV5X9xJLQc6e";
   private static final String OF_80_X = "$04$abcdefghijklmnopqrstuubzadhGtS2zEF.gu0yd0opP6cVzb.e0i";

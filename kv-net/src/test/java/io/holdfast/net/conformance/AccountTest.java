@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code $JS.API.INFO}: what JetStream is like here. */
 @Timeout(60)
+@Tag("extended")
 class AccountTest {
   private final ServerFixture served = ServerFixture.start();
   private WireClient wire;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Publishes that are stored together or not at all. */
 @Timeout(60)
+@Tag("extended")
 class AtomicBatchTest {
   private final VirtualScheduler time = new VirtualScheduler(1);
   private final ServerFixture served = ServerFixture.inTimeOf(time);

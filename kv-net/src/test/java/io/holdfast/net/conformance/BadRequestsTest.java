@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that are wrong: each is answered, in its type, and changes nothing. */
 @Timeout(60)
+@Tag("extended")
 class BadRequestsTest {
   private final ServerFixture served = ServerFixture.start();
   private WireClient wire;

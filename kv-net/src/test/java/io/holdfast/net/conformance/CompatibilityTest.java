@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dholdfast.compatibility.write=true} the column is brought up to date instead; the diff is
  * the review.
  */
+@Tag("extended")
 class CompatibilityTest {
   private final Path root = root();
   private final Path page =

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Direct gets that are answered with several messages. */
 @Timeout(60)
+@Tag("extended")
 class DirectBatchTest {
   private static final String EOB = "NATS/1.0 204 EOB\r\nNats-Num-Pending: ";
 

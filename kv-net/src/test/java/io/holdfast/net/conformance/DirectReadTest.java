@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Direct gets of one message. */
 @Timeout(60)
+@Tag("extended")
 class DirectReadTest {
   private static final String GET = "$JS.API.DIRECT.GET.KV_B.";
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What users may do: each request by each role, in its own bucket and in another one. */
 @Timeout(60)
 @Tag("G40")
+@Tag("extended")
 class PermissionTest {
   private static final AccessRules USERS =
       AccessRules.ofUsers(

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Time to live, age and the markers that expiry leaves; time moves only where a test says so. */
 @Timeout(60)
+@Tag("extended")
 class PublishTtlTest {
   private static final String CREATE = "Nats-Expected-Last-Subject-Sequence: 0";
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Pull consumers: requests, how they end, and acknowledgements. */
 @Timeout(60)
 @Tag("W132")
+@Tag("extended")
 class PullTest {
   private ServerFixture served;
   private WireClient wire;

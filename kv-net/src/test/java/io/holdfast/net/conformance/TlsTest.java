@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** TLS for clients, with certificates made for this test. */
 @Timeout(60)
 @Tag("G42")
+@Tag("extended")
 class TlsTest {
   @TempDir private static Path folder = Path.of("");
   private static TestAuthority authority;

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every extension request against every way to restrict a user, over the wire. */
 @Tag("G40")
 @Timeout(60)
+@Tag("extended")
 class ExtensionPermissionTest {
   private static final String EXTENSION = "$HOLDFAST.API.";
   private static final String DIRECT = "$JS.API.DIRECT.GET.KV_B";

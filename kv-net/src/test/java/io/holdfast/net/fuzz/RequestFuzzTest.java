@@ -13,12 +13,14 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever is asked, there is exactly one answer, it is a right one or a documented error, nothing
  * is thrown in the server, and afterwards nothing is left.
  */
+@Tag("extended")
 class RequestFuzzTest {
   private static final int BATCHES = 4;
   private static final int BATCH = 25;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The key/value API of the unmodified official Java client, against a served in-memory store. */
 @Timeout(60)
+@Tag("extended")
 class JnatsKeyValueTest {
   private ServerFixture served;
   private Connection client;

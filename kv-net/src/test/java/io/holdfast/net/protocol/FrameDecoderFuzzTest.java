@@ -17,12 +17,14 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Any bytes, cut anywhere: the decoder never throws, gives the same frames however the bytes came,
  * holds no more than its limits say, allocates in proportion to what came, and leaks nothing.
  */
+@Tag("extended")
 class FrameDecoderFuzzTest {
   private static final FrameLimits LIMITS = new FrameLimits(512, 4096, 2048);
   private static final int PIECE = 700;

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G5")
 @Tag("G6")
 @Timeout(60)
+@Tag("extended")
 class LostAnswerTest {
   /** For what takes a tenth of a second, on a machine that has much else to do. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

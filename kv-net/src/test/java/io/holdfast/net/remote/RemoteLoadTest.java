@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a client sends and receives for long queues and bursts. */
 @Tag("G35")
+@Tag("extended")
 class RemoteLoadTest {
   private static final List<KeyRange> RANGES =
       List.of(KeyRange.oldest("q.", 1), KeyRange.newest("q.", 1).before(50));

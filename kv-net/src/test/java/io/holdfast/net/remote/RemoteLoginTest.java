@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Logging in and encrypting, as a client of a server that asks for it. */
 @Timeout(60)
 @Tag("G42")
+@Tag("extended")
 class RemoteLoginTest {
   private static final String SEED = "SUACSSL3UAHUDXKFSNVUZRF5UHPMWZ6BFDTJ7M6USDXIEDNPPQYYYCU3VY";
 
@@ -167,7 +168,6 @@ class RemoteLoginTest {
 
   /** As after a mistake in the server's configuration that somebody mends. */
   @Test
-  @Tag("extended")
   void shouldReconnectOnceItsLoginIsAcceptedAgain() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS))) {
       var options = soon(urlOf(served)).user("app", "s3cret");
@@ -265,7 +265,6 @@ class RemoteLoginTest {
   }
 
   @Test
-  @Tag("extended")
   void shouldPresentAClientCertificateWhenRequired() throws Exception {
     TlsOptions verified = tls("server").verify(authority.certificate());
     try (var served = ServerFixture.start(server -> server.tls(verified))) {

@@ -5,6 +5,7 @@ import io.holdfast.kv.store.LocalStore;
 import io.holdfast.testkit.KeyValueStoreContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** The contract of every store, held over the network against a server in this process. */
 @Timeout(120)
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("extended")
 class RemoteStoreContractTest extends KeyValueStoreContract {
   private RemoteFixture served;
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * file descriptor on either side.
  */
 @Timeout(300)
+@Tag("extended")
 class IdleConnectionsTest {
   private static final int CONNECTIONS = Integer.getInteger("holdfast.connections", 500);
 

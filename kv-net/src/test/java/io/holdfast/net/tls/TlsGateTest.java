@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A handshake whose computation waits in the server's queue. */
 @Tag("G35")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class TlsGateTest {
   private final List<Runnable> queued = new ArrayList<>();
   private ServerTls tls;

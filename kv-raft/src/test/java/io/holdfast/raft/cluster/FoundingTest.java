@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("G13")
+@Tag("extended")
 class FoundingTest {
   private static final int NODES = 3;
   private static final Set<Integer> NUMBERS = Set.of(1, 2, 3);

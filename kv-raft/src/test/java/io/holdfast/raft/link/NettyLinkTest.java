@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class NettyLinkTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Endpoint ONE = new Endpoint("node-1", 0);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G12")
 @Tag("G13")
 @Tag("G43")
+@Tag("extended")
 class DataDirectoryTest {
   private static final Identity IDENTITY = new Identity("cluster-1", "node-1", 4);
   private static final long PATIENCE_SECONDS =

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G11")
 @Tag("G12")
 @Tag("G13")
+@Tag("extended")
 class ExaminationTest {
   private static final int STEP = 61; // coprime to a sector, so that all kinds of bytes are met
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A log that lost its end, together with the mark in it, is damaged and not merely torn. */
 @Tag("G11")
+@Tag("extended")
 class LostTailTest {
   private static final Path POSITION = LogFixture.FOLDER.resolve("position");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a pass over the files of a working node finds (guarantees G12, G13). */
 @Tag("G12")
+@Tag("extended")
 class ScrubPassTest {
   /** Every sector gets some 30 flips, at other places than the sector before. */
   private static final int STEP = 17;

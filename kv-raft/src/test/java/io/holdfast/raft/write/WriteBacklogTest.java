@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The write queue with its default limits, in virtual time, in front of a slow disk. */
 @Tag("G35")
+@Tag("extended")
 class WriteBacklogTest {
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Bytes LARGE = Bytes.wrap(new byte[500_000]);

@@ -28,12 +28,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one server's failure does to the figures of the others: nothing. */
 @Timeout(60)
+@Tag("extended")
 class BenchRunTest {
   private static final Kind SOUND = new Kind("sound", true);
   private static final Kind BROKEN = new Kind("broken", false);

@@ -32,9 +32,11 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /** Package dependency rules that the module POMs cannot express. */
 @AnalyzeClasses(packages = "io.holdfast", importOptions = ImportOption.DoNotIncludeTests.class)
+@Tag("extended")
 class ArchitectureTest {
   private static final String ROOT = "io.holdfast.";
   private static final String[] FOREIGN = {

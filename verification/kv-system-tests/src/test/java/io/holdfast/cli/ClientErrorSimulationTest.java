@@ -52,6 +52,7 @@ import org.junit.jupiter.api.Test;
 /** Every recipe works again, and reports the truth, after errors in random tasks of its process. */
 @Tag("G29")
 @Tag("G31")
+@Tag("extended")
 class ClientErrorSimulationTest {
   private static final int SEEDS =
       Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 30 : 10);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The main job, shorter: every check of the demo holds, and it says so. */
 @Tag("G28")
+@Tag("extended")
 class DemoIT {
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
@@ -44,7 +45,6 @@ class DemoIT {
   @Test
   @Tag("G33")
   @Timeout(value = 120, unit = TimeUnit.SECONDS)
-  @Tag("extended")
   void shouldPassEveryCheckOnAClusterWhoseLeaderIsKilledTwice() throws Exception {
     String shown = passes("demo", "--nodes", "3", "--workers", "3", "--rounds", "100");
 
@@ -64,7 +64,6 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
-  @Tag("extended")
   void shouldPassEveryCheckOfTheConfigDemo() throws Exception {
     String shown = passes("demo", "--config");
 
@@ -86,7 +85,6 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
-  @Tag("extended")
   void shouldRunNoTickTwiceWhenTheSchedulerLeaderIsKilled() throws Exception {
     String shown = passes("demo", "--scheduler");
 
@@ -121,7 +119,6 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
-  @Tag("extended")
   void shouldExitCleanlyAndDeleteTemporaryFilesOnSigterm(@TempDir Path temporary) throws Exception {
     var command = new ArrayList<>(ServerProcess.command("demo", "--rounds", "100000"));
     command.add(1, "-Djava.io.tmpdir=" + temporary);

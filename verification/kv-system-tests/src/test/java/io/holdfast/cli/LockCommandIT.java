@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G28")
 @Tag("G29")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LockCommandIT {
   private static final Path LAUNCHER = Path.of("../..", "holdfast").toAbsolutePath().normalize();
 
@@ -83,7 +84,6 @@ class LockCommandIT {
   }
 
   @Test
-  @Tag("extended")
   void shouldStopTheCommandBeforeTheLockExpiresIfTheServerIsUnreachable() throws Exception {
     Path beats = directory.resolve("beats");
     Path other = directory.resolve("other");
@@ -109,14 +109,12 @@ class LockCommandIT {
   }
 
   @Test
-  @Tag("extended")
   void shouldExitWithTheStatusOfTheCommand() throws Exception {
     assertEquals(42, lock("a", "--", "sh", "-c", "exit 42").waitFor());
     assertEquals(128 + 9, lock("a", "--", "sh", "-c", "kill -9 $$").waitFor());
   }
 
   @Test
-  @Tag("extended")
   void shouldFailAndReportTheHolderWhenTheLockIsHeld() throws Exception {
     Process holder = lock("busy", "--", "sh", "-c", "echo $HOLDFAST_FENCING_TOKEN; exec sleep 60");
     String token = firstLine(holder);
@@ -136,7 +134,6 @@ class LockCommandIT {
   }
 
   @Test
-  @Tag("extended")
   void shouldStopTheCommandAndReleaseTheLockOnSigterm() throws Exception {
     Process holder = lock("term", "--ttl", "60s", "--", "sh", "-c", "echo $$; exec sleep 60");
     long child = Long.parseLong(firstLine(holder));
@@ -152,7 +149,6 @@ class LockCommandIT {
    * The child dies of TERM at once; its own child has no parent then and goes on to its next step.
    */
   @Test
-  @Tag("extended")
   void shouldKillOrphanedDescendantsWhenTheLockIsLost() throws Exception {
     String orphan = "trap '' TERM; echo $$; while :; do sleep 0.05; done";
     Process holder =
@@ -174,7 +170,6 @@ class LockCommandIT {
 
   /** The command dies of TERM at once, and what it has started needs a moment to end in order. */
   @Test
-  @Tag("extended")
   void shouldReleaseTheLockOnSigtermOnlyAfterAllDescendantsExit() throws Exception {
     Path ended = directory.resolve("ended");
     String worker = "trap 'sleep 1; date +%s%N > " + ended + "; exit' TERM; echo up; ";
@@ -195,7 +190,6 @@ class LockCommandIT {
   }
 
   @Test
-  @Tag("extended")
   void shouldReportALockLostWhileTheProcessWasPaused() throws Exception {
     Path go = directory.resolve("go");
     Process sleeper =

@@ -29,12 +29,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unmodified jnats {@code KeyValue} client against a real, durable server process. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class NatsClientIT {
   private static final int WRONG_LAST_SEQUENCE = 10071;
 

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses every {@link Recipe} with restores, the generated user, bucket names and status. */
 @Timeout(180)
+@Tag("extended")
 class RecipePairsTest {
   /** The packages that take a store but are not recipes. Every other one is searched. */
   private static final String NOT_RECIPES =
@@ -170,7 +171,6 @@ class RecipePairsTest {
   /** The old clients never reach the new server, so only their deadlines stop them. */
   @Test
   @Tag("G46")
-  @Tag("extended")
   void shouldStartEveryRecipeAfterARestoreOnlyOnceItsOldHolderHasStopped() throws Exception {
     options = options.leaseTtl(Duration.ofSeconds(20)); // More than the least delay.
     Function<Recipe, @Nullable String> bucket =

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Generated writes under a backlog give the same result as applying each client's in order. */
 @Tag("G51")
 @Timeout(120)
+@Tag("extended")
 class WriteOrderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final BucketConfig BUCKET =
@@ -89,7 +90,6 @@ class WriteOrderTest {
     check(seed, List.of(store, connect(url), connect(url), connect(url)), round -> {});
   }
 
-  @Tag("extended")
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldApplyEachClientsWritesInOrderWhenTheLeaderCrashes(long seed) throws Exception {

@@ -2,10 +2,12 @@ package io.holdfast.testkit;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class InMemoryStoreTest extends KeyValueStoreContract {
   @Override
   protected KeyValueStore openStore() {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import reactor.core.publisher.Mono;
 
 /** Holds of one name from several buckets, beside instances that know only the named row. */
 @Timeout(60)
+@Tag("extended")
 class BucketsTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static Locks newer;

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.reactive.TransactionSynchronization;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A cancelled reactive transaction must roll back and return its connection. */
+@Tag("extended")
 class CancellationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ConnectionPool POOL = Bank.CONTEXT.getBean(ConnectionPool.class);

@@ -36,6 +36,7 @@ import reactor.core.scheduler.Schedulers;
 
 @Timeout(60)
 @Tag("G49")
+@Tag("extended")
 class FenceTest {
   private static final FencingToken OLD = new FencingToken(1, 1);
   private static final BlockingMethods METHODS = Access.JDBC.methods();

@@ -38,6 +38,7 @@ import reactor.core.scheduler.Schedulers;
  */
 @Tag("G48")
 @Tag("G49")
+@Tag("extended")
 class LostUpdateTest {
   private static final int CALLERS = 4;
   private static final Duration SLOW = Duration.ofMillis(60);

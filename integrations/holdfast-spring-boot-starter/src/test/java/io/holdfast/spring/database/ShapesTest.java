@@ -27,6 +27,7 @@ import org.springframework.dao.ConcurrencyFailureException;
 /** Checks two rules on every {@link Shape}, with a lock and with a fence. */
 @Tag("G48")
 @Tag("G49")
+@Tag("extended")
 class ShapesTest {
   private static final int CALLERS = 4;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
  * Crosses every recipe with every way to stop, at every stage. Afterwards nothing remains in the
  * store, and the next caller is served.
  */
+@Tag("extended")
 class StopContractTest {
   /** Scenarios mostly wait, so many run at once. */
   private static final int CONCURRENCY = 16;
@@ -40,7 +41,6 @@ class StopContractTest {
   }
 
   @TestFactory
-  @Tag("extended")
   Stream<DynamicTest> shouldLeaveNoKeysInARemoteStoreAfterAnyKindOfStop() throws Exception {
     var node = HoldfastNode.builder().memory().listen(0).start();
     var options = RemoteOptions.to(node.url().orElseThrow()).build();

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Guarantee G12 on a live store: its files are verified again and again, in virtual time. */
 @Tag("G12")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class BackgroundScrubTest {
   private static final Duration PERIOD = Duration.ofMinutes(10);
   private static final long RATE = 1 << 20;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every option of a watch: how it begins, what it tells, in which order. */
 @Tag("W134")
+@Tag("extended")
 class WatchTest extends JnatsTest {
   private KeyValue story() throws Exception {
     KeyValue kv = bucket(10);

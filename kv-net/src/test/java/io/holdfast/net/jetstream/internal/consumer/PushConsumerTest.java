@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * Push consumers over raw frames: interest, heartbeats, flow control, slow readers, lost history.
  */
 @Timeout(60)
+@Tag("extended")
 class PushConsumerTest {
   private ServerFixture served;
   private RawClient client;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real failover and retry logic against simulated servers, with default options. */
 @Tag("G33")
+@Tag("extended")
 class FailoverSimulationTest {
   private static final int SEEDS =
       Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 8);

@@ -17,16 +17,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What people report of other configuration services, as far as it is not another test's already;
- * {@code docs/contributing/troubles.md} has it all.
- */
+/** Tests problems that users of other configuration services have reported. */
 class ConfigTroublesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
   @Tag("extended")
   void shouldKeepNotifyingAfterDaysOnABadNetwork() {
+    // Reported for another library: notifications stop after a day.
+    // https://github.com/alibaba/nacos/issues/13482
     var world = SimulatedWorld.of(8);
     // Messages take a moment, or clients would ask without end in no time.
     world.faults(FaultPlan.HARSH.withoutLosses());
@@ -81,6 +80,8 @@ class ConfigTroublesTest {
 
   @Test
   void shouldKeepUpdatingAndNotifyingWhileAListenerBlocks() throws Exception {
+    // Reported for another library: a blocking listener stalls all others.
+    // https://github.com/alibaba/nacos/issues/10033
     var goOn = new CompletableFuture<Void>();
     try (var threads = ThreadScheduler.create("config-troubles");
         var store = InMemoryStore.open(threads);

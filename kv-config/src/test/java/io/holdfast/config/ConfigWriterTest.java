@@ -146,6 +146,8 @@ class ConfigWriterTest {
 
   @Test
   void shouldRollBackAsANewRevision() {
+    // Reported for another library: there is no rollback.
+    // https://github.com/spring-cloud/spring-cloud-config/issues/1248
     world.put("a", "1");
     long good = world.put("b", "1");
     world.putAll("a", "2", "c", "2");

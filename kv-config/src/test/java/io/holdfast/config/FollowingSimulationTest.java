@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("extended")
 class FollowingSimulationTest {
+  // Reported for another library: components see a mix of old and new values.
+  // https://github.com/spring-cloud/spring-cloud-config/issues/1562
+
   private static final int SCHEDULES =
       Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 300);
   private static final int WRITES = 12;

@@ -181,6 +181,8 @@ class RecordTest {
 
   @Test
   void shouldKeepTheLastValidRecordAndReportTheInvalidOne() {
+    // Reported for another library: an invalid value breaks the application.
+    // https://github.com/spring-cloud/spring-cloud-commons/issues/648
     world.put("pool.size", "8");
     var pool = world.view().bind("pool", Pool.class);
     var good = pool.get();
@@ -223,6 +225,8 @@ class RecordTest {
   /** Absent is not unknown: a key that is not there, and a store that was not asked. */
   @Test
   void shouldDistinguishMissingKeysFromKeysNotYetLoaded() {
+    // Reported for another library: an outage looks like a missing key.
+    // https://github.com/alibaba/nacos/issues/9626
     var view = ConfigView.on(world.bucket, world.options());
     var pool = view.bind("pool", Pool.class);
     assertThrows(UnavailableException.class, pool::get);

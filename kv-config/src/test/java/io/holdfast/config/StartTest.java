@@ -110,6 +110,8 @@ class StartTest {
 
   @Test
   void shouldStartFromTheLocalCopyDuringAnOutageAndCatchUpLater() {
+    // Reported for another library: a local file overrides the server.
+    // https://github.com/alibaba/nacos/issues/10418
     settings.write("limit", "7");
     leaveACopy();
     client.disconnect();
@@ -175,6 +177,8 @@ class StartTest {
 
   @Test
   void shouldStayInTheLoadingStateWithoutAStoreOrALocalCopy() {
+    // Reported for another library: an instance cannot start without a server or cache.
+    // https://github.com/apolloconfig/apollo/issues/5208
     settings.write("limit", "7");
     client.disconnect();
     var view = start();
@@ -296,6 +300,8 @@ class StartTest {
 
   @Test
   void shouldWriteTheLocalCopyOwnerOnlyAndLeaveNoTemporaryFile() throws IOException {
+    // Reported for another library: the cache file is world-readable.
+    // https://github.com/apolloconfig/apollo/issues/4181
     settings.write("limit", "7");
     leaveACopy();
 

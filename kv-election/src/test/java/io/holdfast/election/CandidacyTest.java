@@ -113,6 +113,8 @@ class CandidacyTest {
 
   @Test
   void shouldCampaignAgainAfterLosingLeadership() {
+    // Reported for another library: no candidate campaigns after a loss.
+    // https://github.com/fabric8io/kubernetes-client/issues/6020
     var first = alice.startCandidacy();
     alice.scheduler.pause();
     pass(TTL.multipliedBy(2));
@@ -153,6 +155,8 @@ class CandidacyTest {
 
   @Test
   void shouldHandOverToTheNamedCandidate() {
+    // Reported for another library: leadership cannot be transferred.
+    // https://github.com/fabric8io/kubernetes-client/issues/4477
     var first = alice.startCandidacy();
     bob.startCandidacy();
     var carol = new Candidate("carol");
@@ -276,6 +280,8 @@ class CandidacyTest {
 
   @Test
   void shouldRetryWhenTheStoreRejectsTheCampaign() {
+    // Reported for another library: a candidate silently stops campaigning.
+    // https://github.com/apache/curator/issues/536
     get(
         store.createBucketAsync(
             BucketConfig.builder(Elections.BUCKET).ttl(Duration.ofSeconds(2)).build()));
@@ -298,6 +304,9 @@ class CandidacyTest {
 
   @Test
   void shouldLeadAgainWhenAnOperatorRemovedTheBucket() {
+    // Reported for another library: there is no leader after the servers restart empty.
+    // https://github.com/apache/curator/pull/515
+    // https://github.com/spring-attic/spring-integration-extensions/issues/259
     alice.startCandidacy();
     bob.startCandidacy();
 

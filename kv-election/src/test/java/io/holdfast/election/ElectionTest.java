@@ -179,6 +179,8 @@ class ElectionTest {
 
   @Test
   void shouldAllowGuardedWritesOnlyWhileLeader() {
+    // Reported for another library: a former leader keeps writing.
+    // https://github.com/apache/druid/issues/379
     var first = get(alice.campaign("a:1"));
     var bucket = get(store.bucketAsync(Elections.BUCKET));
     var change = Transaction.always().then(Operation.Put.of("plan", Bytes.utf8("1"))).build();

@@ -78,6 +78,9 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotHaveTwoLeadersAfterReconnecting() {
+    // Reported for another library: two leaders exist after a reconnect or partition.
+    // https://github.com/apache/curator/issues/1211
+    // https://github.com/jgroups-extras/jgroups-raft/issues/79
     var first = alice.startCandidacy();
     var second = bob.startCandidacy();
     for (int cut = 0; cut < 10; cut++) {
@@ -96,6 +99,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotHaveTwoLeadersWhenAWallClockJumps() {
+    // Reported for another library: two leaders exist after a clock change.
+    // https://github.com/kubernetes/kubernetes/issues/125761
     var first = alice.startCandidacy();
     var second = bob.startCandidacy();
     for (int hours : new int[] {5, -5, 0}) {
@@ -129,6 +134,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotWaitAFullLeaseForALeaderThatDiedLongBefore() {
+    // Reported for another library: startup waits a full lease for a long-dead leader.
+    // https://github.com/kubernetes/client-go/issues/448
     alice.startCandidacy();
     alice.process.scheduler().kill();
     pass(Duration.ofSeconds(8));
@@ -141,6 +148,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotEndATermBecauseTheStoreIsSlow() {
+    // Reported for another library: a slow store restarts all leaders.
+    // https://github.com/kubernetes/kubernetes/issues/65966
     var first = alice.startCandidacy();
     var term = first.term().orElseThrow();
 
@@ -156,6 +165,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldBackOffAndYieldLeadershipWhenTheTaskKeepsFailing() {
+    // Reported for another library: a failing instance keeps winning.
+    // https://github.com/apache/druid/pull/4699
     var tries = new ArrayList<Leadership>();
     alice.election.runWhileLeader(
         Bytes.EMPTY,
@@ -204,6 +215,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldDetectLostLeadershipBeforeAnyCallbackRuns() {
+    // Reported for another library: a lost event leaves an instance leading.
+    // https://github.com/spring-cloud/spring-cloud-kubernetes/issues/1955
     var term = alice.startCandidacy().term().orElseThrow();
 
     alice.process.scheduler().pause();

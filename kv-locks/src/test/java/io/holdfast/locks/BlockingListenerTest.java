@@ -90,6 +90,8 @@ class BlockingListenerTest {
 
   @Test
   void shouldReacquireInsideALossListener() throws Exception {
+    // Reported for another library: a listener called under an internal lock deadlocks.
+    // https://github.com/apache/flink/pull/24132
     var locksOfShortLease =
         Locks.on(store, LocksOptions.on(scheduler).leaseTtl(Duration.ofSeconds(3)));
     try {
@@ -107,6 +109,8 @@ class BlockingListenerTest {
 
   @Test
   void shouldReportALossWhileAnotherLossListenerBlocks() throws Exception {
+    // Reported for another library: a blocking listener hides a disconnect from others.
+    // https://github.com/apache/curator/issues/864
     var goOn = new CompletableFuture<LossReason>();
     acquire("a").onLost(reason -> goOn.join());
     var told = new CompletableFuture<LossReason>();

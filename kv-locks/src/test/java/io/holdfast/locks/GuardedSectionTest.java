@@ -31,6 +31,8 @@ class GuardedSectionTest {
 
   @Test
   void shouldInterruptTheTaskWhenTheLockIsLost() {
+    // Reported for another library: work continues after the lock is lost.
+    // https://github.com/apache/curator/issues/985
     var lost =
         assertThrows(
             LockLostException.class,

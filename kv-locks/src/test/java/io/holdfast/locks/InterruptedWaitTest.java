@@ -79,6 +79,9 @@ class InterruptedWaitTest {
   @ParameterizedTest
   @EnumSource
   void shouldLeaveNoKeysAfterAnInterruptedWait(Wait wait) throws Exception {
+    // Reported for another library: an interrupted acquire blocks all other waiters.
+    // https://github.com/apache/curator/issues/600
+    // https://github.com/redisson/redisson/issues/2714
     others.mutex("a").acquire(LONG);
     others.readWriteLock("a").writeLock().acquire(LONG);
     others.semaphore("a", 1).acquire(LONG);

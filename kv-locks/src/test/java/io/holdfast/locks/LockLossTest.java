@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 /** Guarantees G25 to G29 from the holder's side. */
 @Tag("G29")
 class LockLossTest {
+  // Reported for another library: an outage looks like a stolen lock.
+  // https://github.com/awslabs/amazon-dynamodb-lock-client/issues/6
+
   private final LockWorld world = new LockWorld(2);
   private final LockWorld.Peer alice = world.peer("alice");
   private final LockWorld.Peer bob = world.peer("bob");
@@ -39,6 +42,8 @@ class LockLossTest {
 
   @Test
   void shouldNotifyTheHolderOfALossBeforeAnotherClientAcquires() {
+    // Reported for another library: a late renewal lets two holders overlap.
+    // https://github.com/redisson/redisson/issues/5698
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var order = new ArrayList<String>();
@@ -132,6 +137,8 @@ class LockLossTest {
 
   @Test
   void shouldReportTheAtRiskStateBeforeTheLostState() {
+    // Reported for another library: renewal failures are silent.
+    // https://github.com/redisson/redisson/issues/4698
     var held = alice.acquire("a");
     var states = new ArrayList<HoldState>();
     held.onState(states::add);
@@ -163,6 +170,8 @@ class LockLossTest {
 
   @Test
   void shouldReportNotHeldAfterALongPauseEvenIfTheTimerIsLate() {
+    // Reported for another library: a disconnected holder believes that it still holds.
+    // https://github.com/apache/curator/issues/727
     var held = alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(3));
@@ -250,6 +259,8 @@ class LockLossTest {
 
   @Test
   void shouldStayLostAfterReconnecting() {
+    // Reported for another library: unlock in finally throws after expiry.
+    // https://github.com/redisson/redisson/issues/2546
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL);
@@ -262,6 +273,8 @@ class LockLossTest {
 
   @Test
   void shouldQueueAgainWhenTheLeaseIsLostWhileWaiting() {
+    // Reported for another library: a waiter with an expired lease waits forever.
+    // https://github.com/etcd-io/etcd/issues/19597
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     bob.link.cut();
@@ -276,6 +289,8 @@ class LockLossTest {
 
   @Test
   void shouldRevokeTheLeaseAfterItsLocalDeadlinePasses() {
+    // Reported for another library: the server keeps a lock that the client considers lost.
+    // https://github.com/hashicorp/consul/issues/2371
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.cut();
@@ -288,6 +303,8 @@ class LockLossTest {
 
   @Test
   void shouldLoseTheLockWhenEvicted() {
+    // Reported for another library: a lock cannot be released by name.
+    // https://github.com/lukas-krecan/ShedLock/issues/1339
     var held = alice.acquire("a");
     var waiting = bob.ask("a");
     world.time.advance(TTL);

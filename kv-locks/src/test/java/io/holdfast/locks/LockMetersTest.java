@@ -102,6 +102,8 @@ class LockMetersTest {
 
   @Test
   void shouldRecordTheAcquireDuration() {
+    // Reported for another library: contention is invisible.
+    // https://github.com/OpenCTI-Platform/opencti/issues/17341
     var other = world.peer("other");
     var held = other.acquire("a");
     var wish = locks.mutex("a").acquireAsync(TTL);

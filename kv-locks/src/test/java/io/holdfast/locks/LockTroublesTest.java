@@ -15,10 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What people report of other lock libraries, as far as it is not another test's already; {@code
- * docs/contributing/troubles.md} has them all.
- */
+/** Tests problems that users of other lock libraries have reported. */
 @Tag("extended")
 class LockTroublesTest {
   private final LockWorld world = new LockWorld(12);
@@ -27,6 +24,8 @@ class LockTroublesTest {
 
   @Test
   void shouldRenewALockReacquiredAfterALoss() {
+    // Reported for another library: a lock reacquired after a loss is not renewed.
+    // https://github.com/redisson/redisson/issues/3712
     var lost = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.multipliedBy(2));
@@ -41,6 +40,8 @@ class LockTroublesTest {
 
   @Test
   void shouldGrantToTheNextWaiterAfterThousandsHaveLeftTheQueue() {
+    // Reported for another library: after many cancellations, no waiter is served.
+    // https://github.com/etcd-io/etcd/issues/13336
     var held = alice.acquire("a");
     for (int i = 0; i < 5_000; i++) {
       bob.queue("a").cancel(false);
@@ -55,6 +56,8 @@ class LockTroublesTest {
 
   @Test
   void shouldSkipSeveralDeadWaitersWithoutWaitingForEach() {
+    // Reported for another library: each dead waiter adds its own delay.
+    // https://github.com/redisson/redisson/issues/2099
     var held = alice.acquire("a");
     for (int i = 0; i < 20; i++) {
       var dead = world.peer("dead" + i);
@@ -71,6 +74,8 @@ class LockTroublesTest {
 
   @Test
   void shouldReleaseAllLocksOnCloseWhenOneReleaseGetsNoReply() {
+    // Reported for another library: one failed release at shutdown leaves other locks held.
+    // https://github.com/awslabs/amazon-dynamodb-lock-client/pull/116
     var stuck = alice.acquire("a");
     alice.acquire("b");
     alice.acquire("c");
@@ -87,6 +92,8 @@ class LockTroublesTest {
 
   @Test
   void shouldFreeTheLockOfADeadProcessWithinAMinuteByDefault() {
+    // Reported for another library: the default expiry is 292 million years.
+    // https://github.com/spring-projects/spring-integration/issues/3007
     var dead = world.time.client("dead");
     var options = LocksOptions.on(dead).random(new SplittableRandom(1));
     world.get(Locks.on(world.store, options).mutex("a").acquireAsync(LONG));
@@ -117,6 +124,8 @@ class LockTroublesTest {
 
   @Test
   void shouldLeakNoWatchesOrTimersAfterClose() {
+    // Reported for another library: heartbeats continue after close.
+    // https://github.com/tristanls/dynamodb-lock-client/issues/1
     var time = new VirtualScheduler(1);
     var meters = new SimpleMeterRegistry();
     var store = InMemoryStore.open(time, meters);

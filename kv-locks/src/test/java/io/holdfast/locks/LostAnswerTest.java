@@ -86,6 +86,8 @@ class LostAnswerTest {
   @ParameterizedTest
   @EnumSource
   void shouldNotReleaseALaterGrantWhenRetryingAnIndeterminateRelease(Link.Fault fault) {
+    // Reported for another library: a retried unlock frees a later hold.
+    // https://github.com/etcd-io/etcd/issues/22082
     var held = alice.acquire("a");
     alice.link.plan(FREE, fault);
     var released = held.releaseAsync();

@@ -26,6 +26,8 @@ class ManyLocksTest {
   /** What the store keeps of them counts, too, since it is in the same heap here. */
   @Test
   void shouldUseLittleMemoryPerLock() {
+    // Reported for another library: locks with different names interfere.
+    // https://github.com/spring-projects/spring-integration/issues/11146
     hold("first", 200);
     long before = heap();
 
@@ -55,6 +57,8 @@ class ManyLocksTest {
   /** The name alone would take more, in the store or in its client. */
   @Test
   void shouldRetainNoStateForReleasedLocks() {
+    // Reported for another library: every name ever locked uses memory.
+    // https://github.com/hazelcast/hazelcast/issues/18003
     takeInTurn("first", 2_000);
     long before = heap();
 

@@ -64,6 +64,8 @@ class MultiLockTest {
 
   @Test
   void shouldNotDeadlockWhenNamesAreGivenInAnyOrder() {
+    // Reported for another library: different lock orders deadlock.
+    // https://github.com/redisson/redisson/issues/1160
     var bobs = world.get(ask(bob, "a", "b"));
     var all =
         List.of(ask(alice, "b", "a"), ask(bob, "a", "b"), ask(alice, "b", "a")).stream()

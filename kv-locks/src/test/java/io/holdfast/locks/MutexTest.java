@@ -84,6 +84,8 @@ class MutexTest {
 
   @Test
   void shouldHandOverInOneTransactionWithLargerToken() {
+    // Reported for another library: lock IDs are not ordered.
+    // https://github.com/awslabs/amazon-dynamodb-lock-client/issues/1
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var seen = new ArrayList<Entry>();
@@ -537,6 +539,8 @@ class MutexTest {
 
   @Test
   void shouldCallALossListenerRegisteredAfterTheLoss() {
+    // Reported for another library: a listener added after the grant misses the loss.
+    // https://github.com/etcd-io/etcd/issues/6127
     var held = alice.acquire("a");
     world.get(alice.locks.closeAsync());
     var reasons = new ArrayList<LossReason>();

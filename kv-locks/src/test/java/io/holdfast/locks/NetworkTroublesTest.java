@@ -34,6 +34,8 @@ class NetworkTroublesTest {
   @ParameterizedTest
   @EnumSource(names = {"NONE", "SECONDS"})
   void shouldReleaseALockWhileItsRenewalIsInFlight(TtlPrecision ttl) {
+    // Reported for another library: a renewal outlives the unlock and keeps the lock.
+    // https://github.com/redisson/redisson/issues/7272
     world.faults(FaultPlan.HARSH.withoutLosses());
     var holder = world.client("holder");
     var next = world.client("next");
@@ -53,6 +55,8 @@ class NetworkTroublesTest {
 
   @Test
   void shouldNoticeAGrantMadeWhileDisconnected() {
+    // Reported for another library: a release notification is lost.
+    // https://github.com/redisson/redisson/issues/3730
     var holder = world.client("holder");
     var away = world.client("away");
     var held = get(locks(holder, holder.store()).mutex("a").acquireAsync(LONG));

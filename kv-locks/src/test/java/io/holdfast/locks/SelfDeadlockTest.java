@@ -33,6 +33,8 @@ class SelfDeadlockTest {
 
   @Test
   void shouldRejectAcquiringTheSameLockInsideWhileHeld() throws InterruptedException {
+    // Reported for another library: a thread deadlocks on itself through a second lock object.
+    // https://github.com/Netflix/curator/issues/75
     mutex.whileHeld(
         LONG,
         held -> {

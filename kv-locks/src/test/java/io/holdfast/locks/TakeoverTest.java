@@ -29,6 +29,8 @@ class TakeoverTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 149, 151, 300, 700, 999, 1001, 3000})
   void shouldTakeOverWithin200MillisecondsOfLeaseExpiry(int queuedBefore) {
+    // Reported for another library: a new waiter waits a full lease for a long-dead holder.
+    // https://github.com/awslabs/amazon-dynamodb-lock-client/issues/34
     alice.acquire("a");
     alice.scheduler.kill();
     almostOutlive(Duration.ofMillis(queuedBefore));

@@ -115,6 +115,8 @@ class ThreadOwnedLockTest {
   /** Only this view belongs to threads; a handle belongs to whoever has it. */
   @Test
   void shouldReleaseAHandleFromAnyThread() throws Exception {
+    // Reported for another library: only the locking thread can unlock.
+    // https://github.com/Netflix/curator/issues/117
     var held = locks.mutex("a").acquire(LONG);
 
     assertEquals(ReleaseOutcome.RELEASED, onAnotherThread(held::release));
@@ -134,6 +136,8 @@ class ThreadOwnedLockTest {
 
   @Test
   void shouldReportTheLossReasonOnUnlock() {
+    // Reported for another library: after a pause, unlock reports "not locked by current thread".
+    // https://github.com/redisson/redisson/issues/2665
     lock.lock();
     lock.lock();
     locks.close();
@@ -182,6 +186,8 @@ class ThreadOwnedLockTest {
 
   @Test
   void shouldKeepWaitingWhenInterruptedAndRestoreTheInterruptFlag() throws Exception {
+    // Reported for another library: an interrupt is swallowed.
+    // https://github.com/spring-projects/spring-integration/issues/11409
     var held = others.mutex("a").acquire(LONG);
     var waiter =
         new FutureTask<>(

@@ -78,6 +78,8 @@ class WaitChainTest {
 
   @Test
   void shouldDetectADeadlockBetweenTwoHolders() throws Exception {
+    // Reported for another library: deadlocks cannot be diagnosed.
+    // https://github.com/redisson/redisson/issues/4460
     MutexHandle orders = on(first, () -> one.mutex("orders").acquire(LONG));
     var unused = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());
     queued.add(queue(second, two, "orders"));

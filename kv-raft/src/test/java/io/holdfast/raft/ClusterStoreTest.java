@@ -188,6 +188,8 @@ class ClusterStoreTest {
   @Test
   @Tag("G1")
   void shouldRejectWritesAndLinearizableReadsWithoutAQuorum() throws Exception {
+    // Reported for another library: both sides of a partition grant locks.
+    // https://github.com/hazelcast/hazelcast/issues/17260
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     Bucket alone = store(1).bucket("B");
     alone.put("k", "v");

@@ -79,6 +79,8 @@ class DurableStoreTimeTest {
   /** Else each restart, and each leader after another, would begin all times to live anew. */
   @Test
   void shouldResumeTtlsAfterARestartOfAnIdleStore() throws Exception {
+    // Reported for another library: tTLs restart with the server.
+    // https://github.com/etcd-io/etcd/issues/9395
     var registry = new SimpleMeterRegistry();
     try (var store = DurableStore.open(options().meters(registry).build())) {
       grant(store, Duration.ofMinutes(10));

@@ -33,6 +33,8 @@ class LocksOverServersTest {
 
   @Test
   void shouldKeepAThousandLocksAcrossALeaderFailover(HoldfastCluster cluster) throws Exception {
+    // Reported for another library: locks are lost when one of three nodes fails.
+    // https://github.com/hashicorp/consul/issues/1290
     KeyValueStore store = cluster.store();
     try (var locks = Locks.on(store, options -> options.leaseTtl(TTL))) {
       List<CompletableFuture<MutexHandle>> held =
@@ -65,6 +67,8 @@ class LocksOverServersTest {
 
   @Test
   void shouldReportALossAndReacquireAfterTheServerLosesAllData() throws Exception {
+    // Reported for another library: a client hangs after the servers lose its lock.
+    // https://github.com/hazelcast/hazelcast/issues/17436
     var first = HoldfastNode.builder().memory().listen(0).start();
     int port = first.address().orElseThrow().getPort();
     try (var store =

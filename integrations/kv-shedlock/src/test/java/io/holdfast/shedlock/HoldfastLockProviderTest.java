@@ -41,6 +41,8 @@ class HoldfastLockProviderTest {
   /** As at a shutdown, when tasks are interrupted and then unlock. */
   @Test
   void shouldUnlockOnAnInterruptedThread() {
+    // Reported for another library: interrupted threads cannot unlock at shutdown.
+    // https://github.com/lukas-krecan/ShedLock/issues/1932
     var lock = begun(alice, HOUR, NONE);
 
     Thread.currentThread().interrupt();
@@ -52,6 +54,8 @@ class HoldfastLockProviderTest {
 
   @Test
   void shouldKeepALongTasksLockBeyondTheLease() {
+    // Reported for another library: no maximum time suits both long runs and crashes.
+    // https://github.com/lukas-krecan/ShedLock/issues/1242
     begun(alice, HOUR, NONE);
 
     fleet.time.advance(HOUR.minus(SOON));
@@ -119,6 +123,8 @@ class HoldfastLockProviderTest {
 
   @Test
   void shouldReleaseImmediatelyWhenTheProviderCloses() {
+    // Reported for another library: locks remain after shutdown.
+    // https://github.com/lukas-krecan/ShedLock/issues/2047
     begun(alice, HOUR, NONE);
 
     alice.provider.close();
@@ -165,6 +171,8 @@ class HoldfastLockProviderTest {
 
   @Test
   void shouldNotDependOnWallClocks() {
+    // Reported for another library: clock skew runs a task twice.
+    // https://github.com/lukas-krecan/ShedLock/issues/639
     alice.life.wallError(Duration.ofDays(2));
     bob.life.wallError(Duration.ofDays(-2));
     begun(alice, HOUR, MINUTE).unlock();

@@ -37,6 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("G20")
 @Tag("G22")
 class CursorModelTest {
+  // Reported for another library: a slow watch skips events.
+  // https://github.com/etcd-io/etcd/issues/17529
+
   private static final int COMMANDS = 600;
 
   static LongStream seeds() {

@@ -92,6 +92,8 @@ class LeaseTest {
 
   @Test
   void shouldNotExpireLeasesOnATickFromAFormerRaftLeader() {
+    // Reported for another library: a paused leader resumes and expires all leases.
+    // https://github.com/etcd-io/etcd/issues/15247
     bench.lease("l.x", TTL);
     Outcome outcome = bench.at(TTL).apply(new Command.AdvanceTime(StateFixture.TERM - 1));
     assertEquals(new Outcome.Advanced(0), outcome);

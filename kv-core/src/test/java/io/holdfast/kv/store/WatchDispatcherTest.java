@@ -97,6 +97,8 @@ class WatchDispatcherTest {
 
   @Test
   void shouldResyncAfterCompaction() throws InterruptedException {
+    // Reported for another library: a watch fails after compaction.
+    // https://github.com/etcd-io/etcd/issues/9715
     Bucket aging =
         store.createBucket(BucketConfig.builder("aging").ttl(Duration.ofSeconds(1)).build());
     aging.put("a", "1");

@@ -19,6 +19,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("G31")
 class ElectionSimulationTest {
+  // Reported for another library: revocation is reported twice, never, or to a non-leader.
+  // https://github.com/fabric8io/kubernetes-client/issues/7343
+  // https://github.com/fabric8io/kubernetes-client/issues/2860
+  // https://github.com/kubernetes-client/java/issues/3600
+
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 40;
 
   @Test

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.holdfast.locks.fencing.Database#all")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class StaleWritersTest {
+  // Reported for another library: a former holder overwrites its successor.
+  // https://github.com/etcd-io/etcd/issues/10811
+
   private static final JdbcFence INVOICES = new JdbcFence("invoice", "id", "fence");
   private static final int HOLDERS = 4;
   private static final int ROUNDS = 20;

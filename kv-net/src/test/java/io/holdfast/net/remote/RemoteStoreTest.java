@@ -295,6 +295,8 @@ class RemoteStoreTest {
 
   @Test
   void shouldAllowBlockingStoreCallsInsideAListener() throws Exception {
+    // Reported for another library: a listener that reads the store deadlocks.
+    // https://github.com/etcd-io/jetcd/issues/1089
     var read = new CompletableFuture<Long>();
     WatchListener reading =
         entry -> {
@@ -315,6 +317,8 @@ class RemoteStoreTest {
 
   @Test
   void shouldReportAWatchAsCaughtUpWhenNoExistingKeyMatches() throws InterruptedException {
+    // Reported for another library: an empty initial listing is not signalled.
+    // https://github.com/nats-io/nats.js/issues/270
     bucket.put("a", "1");
     var heard = new RecordedWatch();
 

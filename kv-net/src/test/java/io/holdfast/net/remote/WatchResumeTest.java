@@ -112,6 +112,9 @@ class WatchResumeTest {
   @Test
   @Tag("G21")
   void shouldResumeAfterAnOutage() throws InterruptedException {
+    // Reported for another library: a watch does not survive an outage or restart.
+    // https://github.com/etcd-io/jetcd/issues/1227
+    // https://github.com/nats-io/nats.rs/issues/1596
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
@@ -216,6 +219,8 @@ class WatchResumeTest {
 
   @Test
   void shouldResyncAfterTheBucketIsRecreated() throws InterruptedException {
+    // Reported for another library: restarted revisions hide a new value.
+    // https://github.com/spring-cloud/spring-cloud-consul/issues/731
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {

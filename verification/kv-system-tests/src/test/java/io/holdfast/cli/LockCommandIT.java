@@ -85,6 +85,8 @@ class LockCommandIT {
 
   @Test
   void shouldStopTheCommandBeforeTheLockExpiresIfTheServerIsUnreachable() throws Exception {
+    // Reported for another library: a command overlaps its successor for 90 s.
+    // https://github.com/hashicorp/consul/issues/9788
     Path beats = directory.resolve("beats");
     Path other = directory.resolve("other");
     String beat = "trap '' TERM; echo up; while :; do date +%s%N >>" + beats + "; sleep 0.02; done";

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G34")
 @Tag("extended")
 class PausedNodeIT {
+  // Reported for another library: reads return values that are hours old.
+  // https://github.com/nats-io/nats-server/issues/4710
+
   private static final Duration LONG = Duration.ofSeconds(30);
 
   /** Longer than a round on a quiet machine, and short enough to reveal a small clock jump. */

@@ -50,6 +50,8 @@ class LeaseTermTest {
 
   @Test
   void shouldIgnoreAConfirmationAfterTheDeadline() {
+    // Reported for another library: a pause before the write makes the lock useless.
+    // https://github.com/lukas-krecan/ShedLock/issues/132
     pass(50);
     var sent = Timestamp.now(time.clock());
     pass(40);

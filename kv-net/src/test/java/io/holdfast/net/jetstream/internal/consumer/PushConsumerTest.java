@@ -165,6 +165,8 @@ class PushConsumerTest {
   @Tag("W123")
   @Tag("G23")
   void shouldPauseAConsumerWithoutASubscriberUntilItResumesOrExpires() throws Exception {
+    // Reported for another library: reconnects leak consumers.
+    // https://github.com/openobserve/openobserve/pull/13676
     create("c", ",\"inactive_threshold\":400000000");
     client.send("SUB _D.c 5\r\n");
     put("a", 1);

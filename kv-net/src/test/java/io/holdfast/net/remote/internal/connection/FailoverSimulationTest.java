@@ -379,6 +379,8 @@ class FailoverSimulationTest {
   @ParameterizedTest
   @CsvSource({"2, HUNG", "2, ISOLATED", "2, STUCK", "10, HUNG", "10, ISOLATED", "10, STUCK"})
   void shouldRenewALeaseInTimeEvenIfTheNextServerIsAlsoHung(int seconds, State fault) {
+    // Reported for another library: a client stays on a hung node until its locks expire.
+    // https://github.com/etcd-io/etcd/issues/13156
     Duration lease = Duration.ofSeconds(seconds);
     simulate(
         "n1",

@@ -6,131 +6,73 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Every guarantee in {@code docs/reference/guarantees.md} has tests, which {@code
- * docs/contributing/guarantee-tests.md} lists exactly. The sources cite no other guarantee.
- */
+/** Compares the guarantees in the manual with the tags of the tests. */
 class GuaranteesTest {
-  private static final Pattern ROW = Pattern.compile("\\| (G\\d+) \\|(.*?)\\|(.*?)\\|");
-  private static final Pattern NAME = Pattern.compile("`(\\w+)`");
+  private static final Path ROOT = Path.of("../..");
+  private static final Pattern STATED = Pattern.compile("(?m)^- \\*\\*.+\\*\\* \\((G\\d+)\\)\\. ");
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"(G\\d+)\"\\)");
   private static final Pattern CITED = Pattern.compile("\\b(G\\d+)\\b");
-  private static final int MAX_DEPTH = 20;
+  private static final Pattern ANNOTATIONS = Pattern.compile("(?m)(?:^ *@.*\\n)+");
+  private static final Pattern SLOW = Pattern.compile("(?m)^( *)@Tag\\(\"(?:extended|soak)\"\\)");
 
-  private final Path root = root();
+  private final Set<String> stated =
+      find(STATED, Stream.of(Files.readString(ROOT.resolve("docs/reference/guarantees.md"))));
+
+  GuaranteesTest() throws IOException {}
 
   @Test
-  void shouldListExactlyTheTaggedTestsForEachGuarantee() throws IOException {
-    var promised = promised();
-    var tagged = found(TAG, "test", "main");
-    assertTrue(promised.size() > 20, "the table was not understood: " + promised.keySet());
-    assertEquals(promised.keySet(), tagged.keySet(), "guarantees in the table, and in tags");
-    for (Map.Entry<String, SortedSet<String>> each : promised.entrySet()) {
-      assertEquals(
-          each.getValue(), tagged.get(each.getKey()), each.getKey() + ": in the table, and tagged");
-    }
+  void shouldTagATestForExactlyTheStatedGuarantees() throws IOException {
+    assertTrue(stated.size() > 20, "the manual was not understood: " + stated);
+    assertEquals(stated, find(TAG, sources("/src/").stream()));
   }
 
   @Test
-  void shouldFillInTheDefectColumnForEveryGuarantee() throws IOException {
-    for (var line : table()) {
-      var row = ROW.matcher(line);
-      if (row.find()) {
-        assertTrue(!row.group(3).isBlank(), "no defect, and not 'not yet', for " + row.group(1));
-      }
-    }
+  void shouldTestEachGuaranteeInTheDefaultTier() throws IOException {
+    var tagged =
+        sources("/src/").stream()
+            .filter(source -> find(SLOW, Stream.of(source)).stream().noneMatch(String::isEmpty))
+            .flatMap(source -> ANNOTATIONS.matcher(source).results().map(MatchResult::group))
+            .filter(annotations -> !SLOW.matcher(annotations).find());
+
+    var untested = new TreeSet<>(stated);
+    untested.removeAll(find(TAG, tagged));
+
+    // These two need a damaged or paused cluster, which takes too long.
+    assertEquals(Set.of("G14", "G34"), untested);
   }
 
   @Test
-  void shouldListEveryGuaranteeCitedInTheSources() throws IOException {
-    var cited = found(CITED, "main");
-    assertTrue(cited.size() > 20, "the sources were not understood: " + cited.keySet());
-    cited.keySet().removeAll(promised().keySet());
-    assertEquals(Map.of(), cited, "cited in these sources, and not in the table");
+  void shouldStateEveryGuaranteeCitedInTheSources() throws IOException {
+    var cited = find(CITED, sources("/src/main/").stream());
+    assertTrue(cited.size() > 20, "the sources were not understood: " + cited);
+
+    cited.removeAll(stated);
+
+    assertEquals(Set.of(), cited);
   }
 
-  @Test
-  void shouldStateEveryTestedGuaranteeInTheManual() throws IOException {
-    var stated =
-        Pattern.compile("(?m)^- \\*\\*.+\\*\\* \\((G\\d+)\\)\\. ")
-            .matcher(Files.readString(root.resolve("docs/reference/guarantees.md")))
-            .results()
-            .map(found -> found.group(1))
-            .sorted()
-            .toList();
-
-    assertEquals(promised().keySet().stream().toList(), stated);
-  }
-
-  private Iterable<String> table() throws IOException {
-    return Files.readAllLines(root.resolve("docs/contributing/guarantee-tests.md"));
-  }
-
-  private SortedMap<String, SortedSet<String>> promised() throws IOException {
-    var promised = new TreeMap<String, SortedSet<String>>();
-    for (var line : table()) {
-      var row = ROW.matcher(line);
-      if (row.find()) {
-        var names = NAME.matcher(row.group(2));
-        while (names.find()) {
-          promised.computeIfAbsent(row.group(1), any -> new TreeSet<>()).add(names.group(1));
-        }
-      }
-    }
-    return promised;
-  }
-
-  /** The guarantees that {@code how} finds in {@code folders} of all modules, with the classes. */
-  private SortedMap<String, SortedSet<String>> found(Pattern how, String... folders)
-      throws IOException {
-    var found = new TreeMap<String, SortedSet<String>>();
-    for (String group : List.of(".", "integrations", "verification")) {
-      try (var modules = Files.list(root.resolve(group))) {
-        for (var module : modules.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
-          for (String folder : folders) {
-            collect(how, module.resolve("src").resolve(folder), found);
-          }
-        }
-      }
-    }
+  private static Set<String> find(Pattern pattern, Stream<String> texts) {
+    var found = new TreeSet<String>();
+    texts.flatMap(text -> pattern.matcher(text).results()).forEach(hit -> found.add(hit.group(1)));
     return found;
   }
 
-  private static void collect(Pattern how, Path sources, SortedMap<String, SortedSet<String>> into)
-      throws IOException {
-    if (!Files.isDirectory(sources)) {
-      return;
-    }
-    try (var files = Files.walk(sources, MAX_DEPTH)) {
-      for (var file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        var numbers = how.matcher(Files.readString(file));
-        while (numbers.find()) {
-          String name = file.toFile().getName().replace(".java", "");
-          into.computeIfAbsent(numbers.group(1), any -> new TreeSet<>()).add(name);
-        }
+  private static List<String> sources(String folder) throws IOException {
+    var sources = new ArrayList<String>();
+    for (Path file : SourceTree.files(ROOT)) {
+      if (file.toString().contains(folder) && file.toString().endsWith(".java")) {
+        sources.add(Files.readString(file));
       }
     }
-  }
-
-  private static Path root() {
-    Path at = Path.of("").toAbsolutePath();
-    while (!Files.exists(at.resolve("docs/reference/guarantees.md"))) {
-      Path above = at.getParent();
-      if (above == null) {
-        throw new AssertionError(
-            "no docs/reference/guarantees.md above " + Path.of("").toAbsolutePath());
-      }
-      at = above;
-    }
-    return at;
+    return sources;
   }
 }

@@ -70,6 +70,11 @@ final class Build {
     return !COMMITS.subList(0, 3).contains(name);
   }
 
+  /** Partition notes and agent receipts came with 0.5.0. */
+  boolean hasNotesAndReceipts() {
+    return !COMMITS.subList(0, 4).contains(name);
+  }
+
   /** Returns the jars whose public types are API. */
   List<Path> libraries() {
     List<String> modules = List.of(property("holdfast.libraries").split(" "));

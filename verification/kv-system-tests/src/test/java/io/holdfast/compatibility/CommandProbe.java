@@ -174,6 +174,7 @@ final class CommandProbe {
         json("job " + verb, "j");
       }
     }
+    jsonOnceAccepted("job rm", "j");
   }
 
   private void leases(KeyValueStore store) throws Exception {

@@ -4,11 +4,11 @@
 
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Holdfast</name>
-  <description>Distributed locks, leader election and watched configuration for the JVM.</description>
+  <description>Distributed locks, leader election and dynamic configuration for the JVM.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -18,7 +18,6 @@
   </licenses>
 
   <modules>
-    <module>build/compiler</module>
     <module>bom</module>
     <module>kv-core</module>
     <module>verification/kv-testkit</module>
@@ -41,6 +40,8 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. build/version changes it, and its copies in the manual and deploy/. -->
+    <revision>0.6.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -87,14 +88,10 @@
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <redisson.version>3.52.0</redisson.version>
 
-    <!-- Compile-time checkers. Their versions are in build/compiler/pom.xml. -->
-    <maven.compiler.compilerId>javac-with-lint</maven.compiler.compilerId>
-    <errorprone.options>-XepDisableWarningsInGeneratedCode</errorprone.options>
-    <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.options>
-    <errorprone.main>${errorprone.options} ${nullaway.options}</errorprone.main>
-    <errorprone.test>${errorprone.options} -Xep:NullAway:OFF</errorprone.test>
-    <!-- Actors ignore futures, update volatiles and share exceptions and StringBuffers on purpose. -->
-    <errorprone.jcstress>${errorprone.test} -XepExcludedPaths:.*/generated-jcstress-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:JdkObsolete:OFF</errorprone.jcstress>
+    <!-- The profile "lint" replaces these. javac rejects an empty argument. -->
+    <lint.main>-Xlint:none</lint.main>
+    <lint.test>-Xlint:none</lint.test>
+    <lint.jcstress>-Xlint:none</lint.jcstress>
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- Plugins used more than once -->
@@ -102,6 +99,7 @@
 
     <!-- Java module name of the jar; each module with code sets its own. -->
     <java.module.name/>
+    <javadoc.page.phase>none</javadoc.page.phase>
 
     <!-- The default tier; the profiles "extended" and "soak" select the others. See CONTRIBUTING.md. -->
     <excludedGroups>extended,soak,compatibility</excludedGroups>
@@ -421,6 +419,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -450,26 +460,13 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
-          <dependencies>
-            <dependency>
-              <groupId>io.holdfast</groupId>
-              <artifactId>holdfast-compiler</artifactId>
-              <version>${project.version}</version>
-            </dependency>
-          </dependencies>
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <useModulePath>false</useModulePath>
             <compilerArgs>
-              <!-- The module lints object to automatic modules, optional dependencies and exports to later modules. -->
-              <arg>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic</arg>
-              <arg>-Werror</arg>
               <!-- With invokedynamic, concatenation generates classes on first use, which slows short commands. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             </compilerArgs>
             <!-- A jar without processors, because javac searches the class path if this list is empty. -->
             <annotationProcessorPaths>
@@ -485,7 +482,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>${errorprone.main}</arg>
+                  <arg>${lint.main}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -493,7 +490,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>${errorprone.test}</arg>
+                  <arg>${lint.test}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -546,7 +543,8 @@
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <use>false</use>
-            <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
+            <!-- The named packages are those marked @Internal. -->
+            <excludePackageNames>*.internal,*.internal.*,io.holdfast.kv.command,io.holdfast.kv.log,io.holdfast.kv.state,io.holdfast.kv.subject,io.holdfast.kv.tls,io.holdfast.kv.watch,io.holdfast.net.connection,io.holdfast.net.extension,io.holdfast.net.http,io.holdfast.net.jetstream,io.holdfast.net.json,io.holdfast.net.protocol,io.holdfast.raft.cluster,io.holdfast.raft.engine,io.holdfast.raft.link,io.holdfast.raft.storage,io.holdfast.raft.write</excludePackageNames>
             <detectOfflineLinks>false</detectOfflineLinks>
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
           </configuration>
@@ -568,6 +566,11 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -665,15 +668,21 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Installed and deployed POMs need the version in place of the property. -->
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
         <executions>
           <execution>
-            <id>format-check</id>
-            <phase>verify</phase>
+            <id>resolve-version</id>
+            <phase>prepare-package</phase>
             <goals>
-              <goal>check</goal>
+              <goal>flatten</goal>
             </goals>
           </execution>
         </executions>
@@ -682,6 +691,84 @@
   </build>
 
   <profiles>
+    <!-- Format, warning and null checks of every file. .ci/run sets the variable. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>env.HOLDFAST_LINT</name>
+        </property>
+      </activation>
+      <modules>
+        <module>build/compiler</module>
+      </modules>
+      <properties>
+        <maven.compiler.compilerId>javac-with-lint</maven.compiler.compilerId>
+        <!-- The module lints object to automatic modules, optional dependencies and exports to later modules. -->
+        <lint.options>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true -XepDisableWarningsInGeneratedCode</lint.options>
+        <lint.main>${lint.options} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</lint.main>
+        <lint.test>${lint.options} -Xep:NullAway:OFF</lint.test>
+        <!-- Actors ignore futures, update volatiles and share exceptions and StringBuffers on purpose. -->
+        <lint.jcstress>${lint.test} -XepExcludedPaths:.*/generated-jcstress-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:JdkObsolete:OFF</lint.jcstress>
+        <lint.skip>false</lint.skip>
+      </properties>
+      <build>
+        <plugins>
+          <!-- The compiler skips unchanged sources, also if they were compiled without the checks. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>*classes/**/*.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>io.holdfast</groupId>
+                <artifactId>holdfast-compiler</artifactId>
+                <version>1</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-check</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- What .ci/run adds to the default tier. Repeats none of its tests or checks. -->
     <profile>
       <id>extended</id>
@@ -691,7 +778,6 @@
         <excludedGroups>soak,compatibility</excludedGroups>
         <jcstress.tests>^(?!.*${jcstress.default})</jcstress.tests>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
 
@@ -731,7 +817,40 @@
       </properties>
     </profile>
 
-    <!-- build/test marks the modules that a change affects. The others are only compiled. -->
+    <!-- build/test marks the changed modules, and those that a change affects. The others are only compiled. -->
+    <profile>
+      <id>changed</id>
+      <activation>
+        <property>
+          <name>affectedOnly</name>
+        </property>
+        <file>
+          <exists>target/changed</exists>
+        </file>
+      </activation>
+      <properties>
+        <excludedGroups>soak,compatibility</excludedGroups>
+        <jcstress.tests>.*</jcstress.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>unchanged</id>
+      <activation>
+        <property>
+          <name>affectedOnly</name>
+        </property>
+        <file>
+          <missing>target/changed</missing>
+        </file>
+      </activation>
+      <properties>
+        <maven.compiler.compilerId>javac</maven.compiler.compilerId>
+        <lint.main>-Xlint:none</lint.main>
+        <lint.test>-Xlint:none</lint.test>
+        <lint.jcstress>-Xlint:none</lint.jcstress>
+        <lint.skip>true</lint.skip>
+      </properties>
+    </profile>
     <profile>
       <id>affected</id>
       <activation>
@@ -776,6 +895,50 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-files</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                      <targetPath>META-INF</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>src/main/javadoc</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Maven Central requires a Javadoc jar, also for a module in which javadoc finds nothing to document. -->
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-page</id>
+                <phase>${javadoc.page.phase}</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.build.directory}/reports/apidocs</classesDirectory>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -873,7 +1036,7 @@
                   <outputDirectory>${project.build.directory}/jcstress-classes</outputDirectory>
                   <generatedTestSourcesDirectory>${project.build.directory}/generated-jcstress-sources</generatedTestSourcesDirectory>
                   <compilerArgs combine.children="append">
-                    <arg>${errorprone.jcstress}</arg>
+                    <arg>${lint.jcstress}</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.children="append">
                     <path>
@@ -1008,34 +1171,19 @@
       </build>
     </profile>
 
-    <!-- For quick builds: no lint checks and no jcstress run. -->
+    <!-- For quick builds: no checks, no jcstress run and no archive. -->
     <profile>
       <id>fast</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <jcstress.all.skip>true</jcstress.all.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <maven.compiler.compilerId>javac</maven.compiler.compilerId>
-        <!-- Replaces the options of Error Prone; javac rejects an empty argument. -->
-        <errorprone.main>-Xlint:none</errorprone.main>
-        <errorprone.test>-Xlint:none</errorprone.test>
-        <errorprone.jcstress>-Xlint:none</errorprone.jcstress>
+        <lint.main>-Xlint:none</lint.main>
+        <lint.test>-Xlint:none</lint.test>
+        <lint.jcstress>-Xlint:none</lint.jcstress>
+        <lint.skip>true</lint.skip>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
   </profiles>
 </project>

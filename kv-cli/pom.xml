@@ -5,17 +5,18 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-cli</artifactId>
   <name>Holdfast :: Command line</name>
-  <description>The holdfast command.</description>
+  <description>The holdfast command and server.</description>
 
   <properties>
     <java.module.name>io.holdfast.cli</java.module.name>
-    <!-- No Java API. -->
+    <!-- No Java API, so the Javadoc jar has only src/main/javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.page.phase>package</javadoc.page.phase>
     <test.forks>3</test.forks>
     <spring-boot.version>3.5.16</spring-boot.version>
     <snakeyaml.version>2.4</snakeyaml.version>
@@ -109,6 +110,35 @@
 
   <build>
     <plugins>
+      <!-- The jars of another version would stay on the launcher's class path. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>kv-*.jar</include>
+                    <include>lib/kv-*.jar</include>
+                    <include>holdfast-*.tar.gz</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The launcher at the root runs the command from these jars. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-config</artifactId>
   <name>Holdfast :: Config</name>
-  <description>Typed configuration that follows its bucket by a watch.</description>
+  <description>Typed configuration that updates at run time.</description>
 
   <properties>
     <java.module.name>io.holdfast.config</java.module.name>

@@ -5,17 +5,18 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-console</artifactId>
   <name>Holdfast :: Console</name>
-  <description>A read-only web console. On the class path, it adds /ui to a node's HTTP port.</description>
+  <description>A read-only web console for a Holdfast server.</description>
 
   <properties>
     <java.module.name>io.holdfast.console</java.module.name>
-    <!-- No Java API. -->
+    <!-- No Java API, so the Javadoc jar has only src/main/javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.page.phase>package</javadoc.page.phase>
   </properties>
 
   <dependencies>

@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-core</artifactId>
   <name>Holdfast :: Core</name>
-  <description>The key-value model, the public API, the deterministic state machine, watches and the in-memory store.</description>
+  <description>The key/value API and an in-memory store.</description>
 
   <properties>
     <java.module.name>io.holdfast.kv</java.module.name>

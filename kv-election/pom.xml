@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-election</artifactId>
   <name>Holdfast :: Election</name>
-  <description>Campaign, resign, observe, run while leader.</description>
+  <description>Leader election and partition assignment.</description>
 
   <properties>
     <java.module.name>io.holdfast.election</java.module.name>

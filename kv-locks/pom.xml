@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-locks</artifactId>
   <name>Holdfast :: Locks</name>
-  <description>Leases, mutex, read-write lock, semaphore, latch, barrier and fencing helpers.</description>
+  <description>Distributed locks, semaphores, latches, barriers and leases, with fencing tokens.</description>
 
   <properties>
     <java.module.name>io.holdfast.locks</java.module.name>

@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-net</artifactId>
   <name>Holdfast :: Net</name>
-  <description>What crosses the client's network: the NATS-protocol server, HTTP endpoints and the remote store.</description>
+  <description>A NATS-compatible server and a Java client for the key/value store.</description>
 
   <properties>
     <java.module.name>io.holdfast.net</java.module.name>

@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-node</artifactId>
   <name>Holdfast :: Node</name>
-  <description>A node put together: core, replicated log and network.</description>
+  <description>An embeddable Holdfast server.</description>
 
   <properties>
     <java.module.name>io.holdfast.node</java.module.name>

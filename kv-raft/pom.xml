@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-raft</artifactId>
   <name>Holdfast :: Raft</name>
-  <description>The durable, replicated log that drives the core's state machine.</description>
+  <description>Durable storage and Raft replication for the key/value store.</description>
 
   <properties>
     <java.module.name>io.holdfast.raft</java.module.name>

@@ -5,12 +5,12 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>kv-schedule</artifactId>
   <name>Holdfast :: Schedule</name>
-  <description>Jobs by cron or at a fixed rate that run once in a fleet of processes.</description>
+  <description>Scheduled jobs that run on one of several processes.</description>
 
   <properties>
     <java.module.name>io.holdfast.schedule</java.module.name>

@@ -5,7 +5,7 @@
   <!-- No parent, because the parent's compiler plugin depends on this module. -->
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-compiler</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1</version>
 
   <name>Holdfast :: Compiler</name>
   <description>Loads Error Prone and NullAway once for the whole build. Not published.</description>
@@ -15,6 +15,7 @@
     <!-- The component scanner of Maven 3.8 skips newer class files. -->
     <maven.compiler.release>11</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
+    <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

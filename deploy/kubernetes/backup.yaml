@@ -35,7 +35,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: backup
-              image: holdfast:0.1.0-SNAPSHOT
+              image: holdfast:0.6.0
               workingDir: /var/lib/holdfast
               command:
                 - bash

@@ -72,7 +72,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: holdfast}
       containers:
         - name: holdfast
-          image: holdfast:0.1.0-SNAPSHOT
+          image: holdfast:0.6.0
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -5,13 +5,13 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kv-junit</artifactId>
   <name>Holdfast :: JUnit</name>
-  <description>A store, locks, a server or a cluster for each test of those who use Holdfast or NATS.</description>
+  <description>JUnit extensions that start a Holdfast store, server or cluster for a test.</description>
 
   <properties>
     <java.module.name>io.holdfast.junit</java.module.name>

@@ -5,13 +5,13 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kv-shedlock</artifactId>
   <name>Holdfast :: ShedLock</name>
-  <description>A lock provider for ShedLock, so for scheduled methods of Spring and others.</description>
+  <description>A ShedLock lock provider.</description>
 
   <properties>
     <java.module.name>io.holdfast.shedlock</java.module.name>

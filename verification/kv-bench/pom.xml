@@ -5,18 +5,19 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kv-bench</artifactId>
   <name>Holdfast :: Benchmark</name>
-  <description>Workloads and reports for holdfast bench.</description>
+  <description>The benchmarks of the holdfast command.</description>
 
   <properties>
     <java.module.name>io.holdfast.bench</java.module.name>
-    <!-- No Java API. -->
+    <!-- No Java API, so the Javadoc jar has only src/main/javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.page.phase>package</javadoc.page.phase>
   </properties>
 
   <dependencies>
@@ -139,7 +140,7 @@
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/peers-classes</outputDirectory>
                   <compilerArgs combine.children="append">
-                    <arg>${errorprone.main}</arg>
+                    <arg>${lint.main}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -5,13 +5,13 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kv-testkit</artifactId>
   <name>Holdfast :: Test kit</name>
-  <description>Simulated store, virtual time, contract kits and generators, for Holdfast's own tests and its users'.</description>
+  <description>A simulated store, virtual time and contract tests for code that uses Holdfast.</description>
 
   <properties>
     <java.module.name>io.holdfast.testkit</java.module.name>

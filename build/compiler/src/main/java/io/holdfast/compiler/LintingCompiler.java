@@ -48,10 +48,10 @@ public final class LintingCompiler extends JavacCompiler {
     };
   }
 
-  /** A Maven property is one argument, however many options of Error Prone it has. */
+  /** A Maven property is one argument, however many lint options it has. */
   private static String[] splitOptions(String[] arguments) {
     return Stream.of(arguments)
-        .flatMap(each -> each.startsWith("-Xep") ? Stream.of(each.split(" ", -1)) : Stream.of(each))
+        .flatMap(each -> each.startsWith("-Xl") ? Stream.of(each.split(" ", -1)) : Stream.of(each))
         .toArray(String[]::new);
   }
 }

@@ -14,7 +14,7 @@ public final class Release {
 
   /**
    * Returns the version in the manifest of a class's jar, followed by the commit if it is known, as
-   * in {@code 0.1.0+1add73dd}. Empty if the class is not in a jar.
+   * in {@code 1.2.0+0123abcd}. Empty if the class is not in a jar.
    */
   public static Optional<String> of(Class<?> type) {
     return Optional.ofNullable(type.getPackage().getImplementationVersion())

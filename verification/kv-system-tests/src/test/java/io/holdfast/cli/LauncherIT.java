@@ -41,6 +41,7 @@ class LauncherIT {
     Files.createDirectories(home.resolve("kv-cli/src/main"));
     Files.createDirectories(home.resolve("tmp"));
     Files.copy(LAUNCHER, home.resolve("holdfast"));
+    Files.writeString(home.resolve("pom.xml"), "<revision>1.2.3</revision>");
     String shared = "kv-cli/src/dist/libexec/launcher.bash";
     Files.createDirectories(home.resolve(shared).getParent());
     Files.copy(LAUNCHER.resolveSibling(shared), home.resolve(shared));
@@ -56,7 +57,7 @@ class LauncherIT {
   void shouldRebuildTheClassArchiveWhenOnlyALibraryChanges() throws Exception {
     Path library = target.resolve("lib/some-1.0.jar");
     Files.writeString(library, "library");
-    Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     // Both older than what the first start makes, as after a build.
     Files.setLastModifiedTime(library, FileTime.from(Instant.EPOCH));
 
@@ -99,7 +100,7 @@ class LauncherIT {
   void shouldRunTheCommandWhileTheClassArchiveIsBeingBuilt() throws Exception {
     Path library = target.resolve("lib/some-1.0.jar");
     Files.writeString(library, "library");
-    Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     Files.setLastModifiedTime(library, FileTime.from(Instant.EPOCH));
     Path gate = home.resolve("gate");
     script(
@@ -122,7 +123,7 @@ class LauncherIT {
 
   @Test
   void shouldPreferTheUsersGarbageCollector() throws Exception {
-    Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     assertEquals(0, launch().waitFor());
     awaitArchive();
     for (String variable : List.of("HOLDFAST_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {

@@ -138,7 +138,7 @@ final class NodeAssembly {
     }
     var scheduler = ThreadScheduler.create("holdfast");
     opened.push(scheduler);
-    DurableNode node = store(scheduler, registry);
+    DurableNode node = store(scheduler, certificates, registry);
     LocalStore store = node.store();
     opened.push(store);
     QuotaSetting configured = settings.quota();
@@ -174,7 +174,8 @@ final class NodeAssembly {
     return meters::close;
   }
 
-  private DurableNode store(ThreadScheduler scheduler, @Nullable MeterRegistry registry) {
+  private DurableNode store(
+      ThreadScheduler scheduler, NodeCertificates certificates, @Nullable MeterRegistry registry) {
     Path directory = settings.data();
     if (directory == null) {
       return DurableNode.alone(InMemoryStore.open(scheduler, registry));
@@ -196,7 +197,8 @@ final class NodeAssembly {
     if (cluster != null) {
       options.cluster(cluster.options());
     }
-    return DurableStore.openNode((registry == null ? options : options.meters(registry)).build());
+    return DurableStore.openNode(
+        (registry == null ? options : options.meters(registry)).build(), certificates.peers());
   }
 
   /** Scales the pending writes with the heap, since the quota does not count them. */

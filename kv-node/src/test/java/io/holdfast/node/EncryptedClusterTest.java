@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.net.access.AccessRules;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.OwnAddress;
 import io.holdfast.testkit.TestAuthority;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that show each other certificates. */
+/** Tests clusters whose nodes use TLS with each other. */
 @Tag("G41")
 @Tag("G42")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -102,6 +108,34 @@ class EncryptedClusterTest {
     HoldfastNode joined = start(node("n3").join(token.get(0)));
 
     assertEquals(written, joined.store().bucket("B").get("k").orElseThrow().revision());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("extended")
+  void shouldUseANewCertificateForPeersWithOrWithoutAReload(boolean reload) throws Exception {
+    TestAuthority.in(folder)
+        .issue("n1", "CN=node", "DNS:n1")
+        .issue("n2", "CN=node", "DNS:wrong")
+        .issue("renewed", "CN=node", "DNS:n2");
+    List<InetSocketAddress> free = OwnAddress.choose().free(2);
+    var two = Map.of("n1", free.get(0), "n2", free.get(1));
+    HoldfastNode one = start(node("n1").cluster(two).newCluster());
+    HoldfastNode other = start(node("n2").cluster(two).newCluster());
+
+    try (var log = new LogText()) {
+      Files.write(tls("n2").certificate(), Files.readAllBytes(tls("renewed").certificate()));
+      Files.write(tls("n2").key(), Files.readAllBytes(tls("renewed").key()));
+      if (reload) {
+        other.reload(AccessRules.OPEN, null);
+      }
+
+      Eventually.once(
+          LONG,
+          HoldfastException.class,
+          () -> one.store().openOrCreateBucket(BucketConfig.of("B")));
+      assertEquals(reload ? 0 : 1, log.lines("Reloaded changed TLS files"));
+    }
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.store.LogBackedStore;
+import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
@@ -15,12 +17,15 @@ import io.holdfast.raft.internal.disk.MeteredDisk;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.node.PeerLinks;
+import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.storage.Fsync;
 import io.holdfast.raft.storage.WatchedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableStore {
   private static final Logger logger = LoggerFactory.getLogger(DurableStore.class);
+
+  private static final Duration CERTIFICATE_POLL = Duration.ofSeconds(2);
 
   private DurableStore() {}
 
@@ -58,8 +65,21 @@ public final class DurableStore {
    * @return the node
    */
   public static DurableNode openNode(DurableStoreOptions options) {
+    return openNode(options, PeerLinks.loadTls(options.cluster()));
+  }
+
+  /**
+   * Opens a store whose certificates for peers the caller can reload.
+   *
+   * @param options the data directory and settings
+   * @param tls the loaded files of {@link ClusterOptions#tls}
+   * @return the node
+   */
+  @Internal
+  public static DurableNode openNode(DurableStoreOptions options, @Nullable LinkTls tls) {
     // Even a one-node cluster needs JRaft, so that other nodes can join.
-    return openNode(options, options.cluster() == null ? ConsensusGroup::open : EngineGroup::open);
+    return openNode(
+        options, tls, options.cluster() == null ? ConsensusGroup::open : EngineGroup::open);
   }
 
   /** Opens a store with a specific consensus implementation. */
@@ -68,14 +88,19 @@ public final class DurableStore {
   }
 
   static DurableNode openNode(DurableStoreOptions options, ConsensusGroup.Opener opener) {
+    return openNode(options, PeerLinks.loadTls(options.cluster()), opener);
+  }
+
+  private static DurableNode openNode(
+      DurableStoreOptions options, @Nullable LinkTls tls, ConsensusGroup.Opener opener) {
     JRaftProtobuf.requireCompatible();
     Scheduler shared = options.scheduler();
     if (shared != null) {
-      return open(options, opener, shared, () -> {});
+      return open(options, tls, opener, shared, () -> {});
     }
     var own = ThreadScheduler.create("holdfast-store");
     try {
-      return open(options, opener, own, own::close);
+      return open(options, tls, opener, own, own::close);
     } catch (RuntimeException e) {
       own.close();
       throw e;
@@ -84,6 +109,7 @@ public final class DurableStore {
 
   private static DurableNode open(
       DurableStoreOptions options,
+      @Nullable LinkTls tls,
       ConsensusGroup.Opener opener,
       Scheduler scheduler,
       Runnable afterClose) {
@@ -107,13 +133,27 @@ public final class DurableStore {
     var syncs = new SyncMonitor(disk, scheduler.clock(), slow, () -> disk.isStalledFor(slow));
     // Outermost, because waiting for a descriptor is no sign of a hung disk.
     var descriptors = new DescriptorReserve(syncs);
+    var certificates =
+        new Repeating(
+            "check the certificate files",
+            scheduler,
+            CERTIFICATE_POLL,
+            tls == null ? () -> {} : tls::poll);
+    Runnable stopTasks =
+        () -> {
+          watch.close();
+          certificates.close();
+        };
     watch.start();
+    if (tls != null) {
+      certificates.start();
+    }
     try {
-      var node = NodeBootstrap.of(options, descriptors, faults, scheduler);
+      var node = NodeBootstrap.of(options, tls, descriptors, faults, scheduler);
       var spec = node.spec(opener, scheduler, listener, onFatal, syncs, descriptors);
-      return open(options, spec, () -> close(watch, afterClose));
+      return open(options, spec, () -> close(stopTasks, afterClose));
     } catch (RuntimeException e) {
-      watch.close();
+      stopTasks.run();
       throw e;
     }
   }
@@ -124,8 +164,8 @@ public final class DurableStore {
         : StorageListener.all(List.of(new LogMeters(options.meters()), options.listener()));
   }
 
-  private static void close(DiskWatchdog watch, Runnable afterClose) {
-    watch.close();
+  private static void close(Runnable stopTasks, Runnable afterClose) {
+    stopTasks.run();
     afterClose.run();
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.link.LinkTls;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
@@ -65,10 +66,10 @@ final class NodeBootstrap {
 
   /** Opens the components in order, closing earlier ones on failure. */
   static NodeBootstrap of(
-      DurableStoreOptions options, Disk disk, FaultRelay faults, Scheduler scheduler) {
+      DurableStoreOptions options, @Nullable LinkTls tls, Disk disk, FaultRelay faults, Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
     if (cluster != null) {
-      Rejoining.attempt(cluster, options.dataDirectory(), disk, options.openWait());
+      Rejoining.attempt(cluster, tls, options.dataDirectory(), disk, options.openWait());
     }
     var found = DataDirectory.identityAt(options.dataDirectory(), disk);
     var expected =
@@ -91,7 +92,7 @@ final class NodeBootstrap {
                 birth,
                 text -> persistBootstrapState(directory, text, faults),
                 reason -> scheduler.execute(() -> faults.accept(reason)));
-        link = link(cluster, place, new NamedMembers(founding, place.book(), directory));
+        link = link(cluster, tls, place, new NamedMembers(founding, place.book(), directory));
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
@@ -139,12 +140,12 @@ final class NodeBootstrap {
     }
   }
 
-  private static PeerLink link(ClusterOptions cluster, NodeIdentity place, Belonging belonging) {
+  private static PeerLink link(ClusterOptions cluster, @Nullable LinkTls tls, NodeIdentity place, Belonging belonging) {
     InetSocketAddress own = cluster.own();
     InetSocketAddress listen = PeerListenAddress.of(cluster);
     var self = new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
     return new AddressSharingLink(
-        PeerLinks.open(cluster, place.self(), listen, place.book(), belonging), self, place.book());
+        PeerLinks.open(cluster, tls, place.self(), listen, place.book(), belonging), self, place.book());
   }
 
   LogContext spec(

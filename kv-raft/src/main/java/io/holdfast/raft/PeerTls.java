@@ -7,8 +7,8 @@ import java.nio.file.Path;
  * contain the node's name as a DNS subject alternative name. A stolen certificate can therefore
  * impersonate only its own node.
  *
- * <p>Either all nodes use TLS or none. Changed files are reloaded before the next connection; if
- * they are invalid, the previous ones stay in use.
+ * <p>Either all nodes use TLS or none. Changed files are reloaded within a few seconds; if they are
+ * invalid, the previous ones stay in use.
  *
  * @param authorities a PEM file of trusted CA certificates
  * @param certificate a PEM file with this node's certificate chain, valid for both server and

@@ -1,5 +1,6 @@
 package io.holdfast.node.internal;
 
+import io.holdfast.raft.internal.node.PeerLinks;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.time.Repeating;
@@ -25,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a node's certificate files, and reports when the certificates in use expire. Changes are
+ * Loads a node's certificate files, and reports when the certificates in use expire. Changes are
  * synchronized; readers see an immutable value and never block.
  */
 public final class NodeCertificates implements AutoCloseable {
@@ -33,13 +34,18 @@ public final class NodeCertificates implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration REMINDER = Duration.ofDays(1);
 
-  /** The certificate for clients, with its dates. */
-  public record Loaded(@Nullable ServerTls tls, List<CertificateExpiry> dates) {}
+  /**
+   * The certificate for clients, with its dates.
+   *
+   * @param peers the certificate for peers, or null to keep the one in use
+   */
+  public record Loaded(@Nullable ServerTls tls, List<CertificateExpiry> dates, LinkTls.@Nullable Loaded peers) {}
 
   private final @Nullable ClusterOptions cluster;
-  private final List<Runnable> onClose = new ArrayList<>();
+  private final @Nullable LinkTls peers;
+private final List<Runnable> onClose = new ArrayList<>();
   private volatile Loaded clients;
-  private volatile List<CertificateExpiry> peers;
+  
   private List<String> logged = List.of();
   private Instant loggedAt = Instant.MIN;
 
@@ -51,15 +57,20 @@ public final class NodeCertificates implements AutoCloseable {
   public NodeCertificates(@Nullable TlsOptions tls, @Nullable ClusterOptions cluster) {
     this.cluster = cluster;
     this.clients = load(tls);
-    this.peers = peerDates();
+    this.peers = PeerLinks.loadTls(cluster);
+  }
+
+  /** Returns the certificates for the connections to peers, or null if those have no TLS. */
+  public @Nullable LinkTls peers() {
+    return peers;
   }
 
   private static Loaded load(@Nullable TlsOptions tls) {
     return tls == null
-        ? new Loaded(null, List.of())
+        ? new Loaded(null, List.of(), null)
         : new Loaded(
-            ServerTls.load(tls), CertificateExpiry.read(tls.certificate(), tls.authorities()));
-  }
+            ServerTls.load(tls), CertificateExpiry.read(tls.certificate(), tls.authorities()), null);
+}
 
   private List<CertificateExpiry> peerDates() {
     PeerTls tls = cluster == null ? null : cluster.tls();
@@ -77,9 +88,7 @@ public final class NodeCertificates implements AutoCloseable {
    * @throws InvalidArgumentException if one is unusable, has expired or is not this node's
    */
   public Loaded check(@Nullable TlsOptions tls) {
-    Loaded loaded = checkClientFiles(tls, List.of());
-    checkPeerFiles();
-    return loaded;
+    return withPeerFiles(checkClientFiles(tls, List.of()));
   }
 
   /**
@@ -89,10 +98,8 @@ public final class NodeCertificates implements AutoCloseable {
   public Loaded checkChanges(@Nullable TlsOptions tls) {
     Loaded loaded = checkClientFiles(tls, clients.dates());
     List<CertificateExpiry> dates = peerDates();
-    if (!dates.equals(peers) || dates.isEmpty() || !dates.get(0).isExpired(Instant.now())) {
-      checkPeerFiles();
-    }
-    return loaded;
+    boolean expiredInUse = peers != null && dates.equals(peers.dates()) && dates.get(0).isExpired(Instant.now());
+    return expiredInUse ? loaded : withPeerFiles(loaded);
   }
 
   private static Loaded checkClientFiles(@Nullable TlsOptions tls, List<CertificateExpiry> inUse) {
@@ -105,17 +112,17 @@ public final class NodeCertificates implements AutoCloseable {
     return loaded;
   }
 
-  private void checkPeerFiles() {
-    if (cluster != null && cluster.tls() != null) {
-      PeerTls tls = cluster.tls();
-      LinkTls.check(tls.authorities(), tls.certificate(), tls.key(), cluster.self());
-    }
+  private Loaded withPeerFiles(Loaded loaded) {
+    return peers == null ? loaded : new Loaded(loaded.tls(), loaded.dates(), peers.prepare());
   }
 
-  /** Records that the server now uses the result of {@link #checkChanges}. */
+  /** Uses the result of {@link #checkChanges} for new connections. */
   public synchronized void install(Loaded checked) {
     clients = checked;
-    refresh();
+    if (peers != null && checked.peers() != null) {
+      peers.install(checked.peers());
+    }
+    warn(Instant.now());
   }
 
   /** Starts the warnings and the meters. */
@@ -133,24 +140,10 @@ public final class NodeCertificates implements AutoCloseable {
     }
     if (all().findAny().isPresent()) {
       warn(Instant.now());
-      var timer = new Repeating("check the certificates", scheduler, INTERVAL, this::refresh);
+      var timer = new Repeating("check the certificates", scheduler, INTERVAL, () -> warn(Instant.now()));
       timer.start();
       onClose.add(timer::close);
     }
-  }
-
-  /** Follows the peer connections, which take changed files by themselves if they are valid. */
-  private synchronized void refresh() {
-    try {
-      List<CertificateExpiry> dates = peerDates();
-      if (!dates.equals(peers)) {
-        checkPeerFiles();
-        peers = dates;
-      }
-    } catch (InvalidArgumentException e) {
-      log.debug("The peer connections keep their certificate", e);
-    }
-    warn(Instant.now());
   }
 
   /** Logs the certificates that expire soon: once a day, and whenever that changes. */
@@ -219,7 +212,7 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   private Stream<CertificateExpiry> all() {
-    return Stream.concat(clients.dates().stream(), peers.stream());
+    return Stream.concat(clients.dates().stream(), peers == null ? Stream.empty() : peers.dates().stream());
   }
 
   @Override

@@ -1,9 +1,10 @@
 package io.holdfast.raft.link;
 
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.CertifiedKey;
-import io.holdfast.kv.tls.KeyFiles;
+import io.holdfast.kv.internal.SecretFiles;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -22,26 +23,49 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Provides mutual TLS for peer connections (guarantee G42). Changed files are reloaded before the
- * next connection, unless they are invalid. Thread-safe.
+ * Provides mutual TLS for peer connections (guarantee G42). A connection uses the certificates that
+ * were last {@linkplain #install installed}, so an event loop never reads a file. Thread-safe.
  */
 public final class LinkTls {
   /** The handshake timeout, which allows for key generation on a busy machine. */
   static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
+  private static final Logger logger = LoggerFactory.getLogger(LinkTls.class);
   private static final int MAX_FLIGHTS = 8;
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
-  private final KeyFiles<Contexts> files;
+  private final List<Path> files;
+  private final Supplier<Contexts> reader;
+  private volatile Loaded current;
 
-  private record Contexts(SslContext accepting, SslContext connecting) {}
+  // Confined to poll().
+  private List<Bytes> seen = List.of();
+  private List<Bytes> refused = List.of();
 
-  private LinkTls(KeyFiles<Contexts> files) {
-    this.files = files;
+  private record Contexts(
+      SslContext accepting, SslContext connecting, List<CertificateExpiry> dates) {}
+
+  /** Certificates that have been read and checked. Immutable. */
+  public static final class Loaded {
+    private final List<Bytes> contents;
+    private final Contexts contexts;
+
+    private Loaded(List<Bytes> contents, Contexts contexts) {
+      this.contents = contents;
+      this.contexts = contexts;
+    }
+  }
+
+  private LinkTls(Path authorities, Path certificate, Path key, Supplier<Contexts> reader) {
+    this.files = List.of(authorities, certificate, key);
+    this.reader = reader;
+    this.current = new Loaded(contents(files), read(authorities, certificate, key));
   }
 
   /**
@@ -50,9 +74,7 @@ public final class LinkTls {
    * @throws InvalidArgumentException if a file is missing or invalid
    */
   public static LinkTls load(Path authorities, Path certificate, Path key) {
-    return new LinkTls(
-        new KeyFiles<>(
-            List.of(authorities, certificate, key), () -> read(authorities, certificate, key)));
+    return new LinkTls(authorities, certificate, key, () -> read(authorities, certificate, key));
   }
 
   /**
@@ -61,14 +83,8 @@ public final class LinkTls {
    * @param node the name of this node
    */
   public static LinkTls load(Path authorities, Path certificate, Path key, String node) {
-    var loaded = new AtomicBoolean();
     return new LinkTls(
-        new KeyFiles<>(
-            List.of(authorities, certificate, key),
-            () ->
-                loaded.getAndSet(true)
-                    ? readChecked(authorities, certificate, key, node)
-                    : read(authorities, certificate, key)));
+        authorities, certificate, key, () -> readChecked(authorities, certificate, key, node));
   }
 
   /**
@@ -79,6 +95,60 @@ public final class LinkTls {
    */
   public static void check(Path authorities, Path certificate, Path key, String node) {
     var unused = readChecked(authorities, certificate, key, node);
+  }
+
+  /**
+   * Reads and checks the files as they are now, and changes nothing. Blocks on I/O.
+   *
+   * @throws InvalidArgumentException if they are invalid
+   */
+  public Loaded prepare() {
+    // The contents first, so that the next poll notices a concurrent change.
+    return new Loaded(contents(files), reader.get());
+  }
+
+  /** Uses the result of {@link #prepare} for new connections. */
+  public void install(Loaded loaded) {
+    current = loaded;
+  }
+
+  /**
+   * Installs changed files once two calls in a row have seen the same contents, so that a renewal
+   * needs no signal. Invalid files are logged once. Blocks on I/O; calls must not overlap.
+   */
+  public void poll() {
+    List<Bytes> before = seen;
+    seen = contents(files);
+    if (!seen.equals(before) || seen.equals(current.contents) || seen.equals(refused)) {
+      return;
+    }
+    try {
+      install(prepare());
+      refused = List.of();
+      logger.info("Reloaded changed TLS files: {}", files);
+    } catch (InvalidArgumentException e) {
+      refused = seen;
+      logger.warn(
+          "Could not reload TLS files; keeping the previous keys and certificates: {}",
+          e.getMessage());
+    }
+  }
+
+  /** Returns the validity of the certificates in use, this node's own first. */
+  public List<CertificateExpiry> dates() {
+    return current.contexts.dates();
+  }
+
+  private static List<Bytes> contents(List<Path> files) {
+    return files.stream().map(LinkTls::content).toList();
+  }
+
+  private static Bytes content(Path file) {
+    try {
+      return Bytes.wrap(SecretFiles.bytes(file));
+    } catch (IOException | InvalidArgumentException unreadable) {
+      return Bytes.EMPTY; // Parsing the file reports the cause.
+    }
   }
 
   private static Contexts readChecked(Path authorities, Path certificate, Path key, String node) {
@@ -122,7 +192,7 @@ public final class LinkTls {
               .endpointIdentificationAlgorithm(null)
               .build();
       selfTest(accepting, connecting);
-      return new Contexts(accepting, connecting);
+      return new Contexts(accepting, connecting, CertificateExpiry.read(certificate, authorities));
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       // The handshake's own error does not name the dates.
       CertificateExpiry.read(certificate, null).forEach(each -> each.requireValid(Instant.now()));
@@ -160,12 +230,12 @@ public final class LinkTls {
 
   /** Creates the handler for an incoming connection. */
   SslHandler accepting(ByteBufAllocator allocator) {
-    return limited(files.newest().accepting().newHandler(allocator));
+    return limited(current.contexts.accepting().newHandler(allocator));
   }
 
   /** Creates the handler for an outgoing connection. */
   SslHandler connecting(ByteBufAllocator allocator) {
-    return limited(files.newest().connecting().newHandler(allocator));
+    return limited(current.contexts.connecting().newHandler(allocator));
   }
 
   private static SslHandler limited(SslHandler handler) {

@@ -20,9 +20,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is let in, and who is believed, where nodes show each other certificates. */
+/** Tests how peers authenticate each other, and how their certificates are reloaded. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G41")
 @Tag("G42")
@@ -215,16 +213,18 @@ class LinkTlsTest {
 
   @Test
   void shouldKeepTheOldCertificateIfTheNewOneLacksItsKey() throws Exception {
-    copy("two", FileTime.from(Instant.now().minusSeconds(60)));
+    copy("two");
     link(ONE, tls(ours, "one"));
-    NettyLink two = link(TWO, tls(folder, "node"));
+    LinkTls tls = tls(folder, "node");
+    NettyLink two = link(TWO, tls);
     awaitConnected(two, ONE);
 
     Files.copy(
         file(ours, "one-cert"), file(folder, "node-cert"), StandardCopyOption.REPLACE_EXISTING);
+    poll(tls, 4);
     two.disconnect(ONE);
 
-    Eventually.until(LONG, "not looked at", () -> log.lines("keeping the previous keys") > 0);
+    assertEquals(1, log.lines("keeping the previous keys"));
     awaitConnected(two, ONE);
   }
 
@@ -239,12 +239,14 @@ class LinkTlsTest {
 
   @Test
   void shouldUseRenewedCertificateFilesForTheNextConnection() throws Exception {
-    copy("one", FileTime.from(Instant.now().minusSeconds(60)));
+    copy("one");
     NettyLink one = link(ONE, tls(ours, "one"));
-    NettyLink two = link(TWO, tls(folder, "node"));
+    LinkTls tls = tls(folder, "node");
+    NettyLink two = link(TWO, tls);
     assertApart(two, ONE, "its certificate is for n1");
 
-    copy("two", FileTime.from(Instant.now()));
+    copy("two");
+    poll(tls, 2);
 
     awaitConnected(two, ONE);
     awaitConnected(one, TWO);
@@ -252,12 +254,14 @@ class LinkTlsTest {
 
   @Test
   void shouldKeepTheOldCertificateIfTheNewFilesAreInvalid() throws Exception {
-    copy("two", FileTime.from(Instant.now().minusSeconds(60)));
+    copy("two");
     NettyLink one = link(ONE, tls(ours, "one"));
-    NettyLink two = link(TWO, tls(folder, "node"));
+    LinkTls tls = tls(folder, "node");
+    NettyLink two = link(TWO, tls);
     awaitConnected(two, ONE);
 
     Files.writeString(file(folder, "node-cert"), "nothing of use");
+    poll(tls, 2);
     two.disconnect(ONE);
     one.disconnect(TWO);
 
@@ -266,12 +270,44 @@ class LinkTlsTest {
     awaitConnected(one, TWO);
   }
 
-  private void copy(String name, FileTime changed) throws IOException {
+  @Test
+  void shouldNotReadTheFilesForAConnection() throws Exception {
+    copy("two");
+    LinkTls tls = tls(folder, "node");
+    copy("one");
+
+    NettyLink one = link(ONE, tls(ours, "one"));
+    NettyLink two = link(TWO, tls);
+
+    awaitConnected(two, ONE);
+    awaitConnected(one, TWO);
+  }
+
+  @Test
+  void shouldNotLoadInstalledFilesASecondTime() throws Exception {
+    copy("one");
+    LinkTls tls = tls(folder, "node");
+    copy("two");
+
+    tls.install(tls.prepare());
+    poll(tls, 3);
+
+    link(ONE, tls(ours, "one"));
+    awaitConnected(link(TWO, tls), ONE);
+    assertEquals(0, log.lines("Reloaded changed TLS files"));
+  }
+
+  private static void poll(LinkTls tls, int times) {
+    for (int i = 0; i < times; i++) {
+      tls.poll();
+    }
+  }
+
+  private void copy(String name) throws IOException {
     Files.copy(file(ours, "ca-cert"), file(folder, "ca-cert"), StandardCopyOption.REPLACE_EXISTING);
     for (String part : List.of("-cert", "-key")) {
       Path to = file(folder, "node" + part);
       Files.copy(file(ours, name + part), to, StandardCopyOption.REPLACE_EXISTING);
-      Files.setLastModifiedTime(to, changed);
     }
   }
 

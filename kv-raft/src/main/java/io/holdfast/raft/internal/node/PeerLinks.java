@@ -10,14 +10,29 @@ import io.holdfast.raft.link.LinkSecurity;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NettyLink;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a node's peer transport. */
 public final class PeerLinks {
   private PeerLinks() {}
 
+  /**
+   * Loads the certificates for peers, or returns null if there are none.
+   *
+   * @throws io.holdfast.kv.InvalidArgumentException if a file is missing or invalid
+   */
+  public static @Nullable LinkTls loadTls(@Nullable ClusterOptions cluster) {
+    if (cluster == null || cluster.tls() == null) {
+      return null;
+    }
+    PeerTls files = cluster.tls();
+    return LinkTls.load(files.authorities(), files.certificate(), files.key(), cluster.self());
+  }
+
   /** Opens a transport that listens on {@code listen} and identifies itself as {@code self}. */
   public static NettyLink open(
       ClusterOptions cluster,
+      @Nullable LinkTls tls,
       Member self,
       InetSocketAddress listen,
       AddressBook book,
@@ -26,13 +41,6 @@ public final class PeerLinks {
         LinkOptions.of(belonging, self.endpoint(), listen, book::find)
             .refusing(book::refusal)
             .pausesOf(cluster.electionTimeout());
-    PeerTls tls = cluster.tls();
-    return NettyLink.open(
-        tls == null
-            ? options
-            : options.secured(
-                new LinkSecurity(
-                    LinkTls.load(tls.authorities(), tls.certificate(), tls.key(), cluster.self()),
-                    book)));
+    return NettyLink.open(tls == null ? options : options.secured(new LinkSecurity(tls, book)));
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
@@ -62,7 +63,7 @@ public final class Rejoining {
    * Makes a directory that has never taken part in Raft a member, if a cluster is waiting for it.
    * Its identity changes in one step, after the cluster has admitted it.
    */
-  public static void attempt(ClusterOptions cluster, Path folder, Disk disk, Duration timeout) {
+  public static void attempt(ClusterOptions cluster, @Nullable LinkTls tls, Path folder, Disk disk, Duration timeout) {
     JoinToken given = cluster.token();
     var found = DataDirectory.identityAt(folder, disk);
     boolean applies =
@@ -73,9 +74,9 @@ public final class Rejoining {
     var identity = found.orElseGet(() -> NodeIdentity.expected(cluster, folder, found));
     try (var directory = DataDirectory.open(folder, identity, disk)) {
       if (isUnused(directory)) {
-        JoinToken token = given == null ? inquire(cluster, directory.stamp()) : given;
+        JoinToken token = given == null ? inquire(cluster, tls, directory.stamp()) : given;
         if (token != null) {
-          join(cluster, directory, token, timeout);
+          join(cluster, tls, directory, token, timeout);
         }
       }
     }
@@ -88,10 +89,10 @@ public final class Rejoining {
             && awaited.place().equals(directory.identity().clusterId());
   }
 
-  private static @Nullable JoinToken inquire(ClusterOptions cluster, long claim) {
+  private static @Nullable JoinToken inquire(ClusterOptions cluster, @Nullable LinkTls tls, long claim) {
     Roster configured = Roster.founding(cluster.nodes());
     ClusterNode self = configured.require(cluster.self());
-    try (var link = outbound(cluster, self.member(), configured, "none")) {
+    try (var link = outbound(cluster, tls, self.member(), configured, "none")) {
       var answers =
           configured.nodes().stream()
               .filter(node -> !node.equals(self))
@@ -107,11 +108,11 @@ public final class Rejoining {
   }
 
   private static void join(
-      ClusterOptions cluster, DataDirectory directory, JoinToken token, Duration timeout) {
+      ClusterOptions cluster, @Nullable LinkTls tls, DataDirectory directory, JoinToken token, Duration timeout) {
     logger.info("Joining cluster {} as node {}", token.birth(), cluster.self());
     String birth = new Birth.Begun(token.birth()).text();
     Roster roster = token.roster();
-    try (var link = outbound(cluster, token.self().member(), roster, birth)) {
+    try (var link = outbound(cluster, tls, token.self().member(), roster, birth)) {
       Joining.await(link, token, directory.stamp(), timeout);
     }
     new PeersFile(directory.folder(), directory.scope(fault -> {}))
@@ -121,9 +122,8 @@ public final class Rejoining {
 
   /** Opens a temporary transport that leaves the node's peer port free. */
   private static NettyLink outbound(
-      ClusterOptions cluster, Member self, Roster roster, String birth) {
-    return PeerLinks.open(
-        cluster,
+      ClusterOptions cluster, @Nullable LinkTls tls, Member self, Roster roster, String birth) {
+    return PeerLinks.open(cluster, tls,
         self,
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         new AddressBook(cluster.nodes(), roster),

@@ -1,11 +1,8 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.link.LinkTls;
-import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Founding;
@@ -20,11 +17,13 @@ import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.node.MemberCheck;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerLinks;
 import io.holdfast.raft.internal.node.PeerListenAddress;
 import io.holdfast.raft.internal.node.Rejoining;
 import io.holdfast.raft.link.Belonging;
+import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NoPeers;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.storage.DataDirectory;
@@ -66,7 +65,11 @@ final class NodeBootstrap {
 
   /** Opens the components in order, closing earlier ones on failure. */
   static NodeBootstrap of(
-      DurableStoreOptions options, @Nullable LinkTls tls, Disk disk, FaultRelay faults, Scheduler scheduler) {
+      DurableStoreOptions options,
+      @Nullable LinkTls tls,
+      Disk disk,
+      FaultRelay faults,
+      Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
     if (cluster != null) {
       Rejoining.attempt(cluster, tls, options.dataDirectory(), disk, options.openWait());
@@ -92,7 +95,12 @@ final class NodeBootstrap {
                 birth,
                 text -> persistBootstrapState(directory, text, faults),
                 reason -> scheduler.execute(() -> faults.accept(reason)));
-        link = link(cluster, tls, place, new NamedMembers(founding, place.book(), directory));
+        link =
+            link(
+                cluster,
+                tls,
+                place,
+                new MemberCheck(founding, place.book(), directory, cluster, tls, faults));
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
@@ -140,12 +148,15 @@ final class NodeBootstrap {
     }
   }
 
-  private static PeerLink link(ClusterOptions cluster, @Nullable LinkTls tls, NodeIdentity place, Belonging belonging) {
+  private static PeerLink link(
+      ClusterOptions cluster, @Nullable LinkTls tls, NodeIdentity place, Belonging belonging) {
     InetSocketAddress own = cluster.own();
     InetSocketAddress listen = PeerListenAddress.of(cluster);
     var self = new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
     return new AddressSharingLink(
-        PeerLinks.open(cluster, tls, place.self(), listen, place.book(), belonging), self, place.book());
+        PeerLinks.open(cluster, tls, place.self(), listen, place.book(), belonging),
+        self,
+        place.book());
   }
 
   LogContext spec(
@@ -178,34 +189,5 @@ final class NodeBootstrap {
         scheduler,
         listener,
         onFatal);
-  }
-
-  /** Adds what the member list knows to the handshake check. */
-  private record NamedMembers(Belonging check, AddressBook book, DataDirectory directory)
-      implements Belonging {
-    @Override
-    public String answer(String inquiry) {
-      return Rejoining.answer(inquiry, directory, book.roster());
-    }
-
-    @Override
-    public void superseded() {
-      check.superseded();
-    }
-
-    @Override
-    public String told() {
-      return check.told();
-    }
-
-    @Override
-    public Verdict hear(Endpoint peer, String identity) {
-      return check.hear(peer, identity);
-    }
-
-    @Override
-    public String nameOf(Endpoint node) {
-      return book.nameOf(node);
-    }
   }
 }

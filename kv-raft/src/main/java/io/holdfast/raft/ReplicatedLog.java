@@ -16,6 +16,7 @@ import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.cluster.JoinRequiredException;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.ReadConfirmation;
@@ -470,7 +471,11 @@ final class ReplicatedLog implements CommandLog {
 
   private void report(HoldfastException cause) {
     try {
-      logger.error("Stopping {}: {}", context.description(), cause.getMessage(), cause);
+      if (cause instanceof JoinRequiredException) {
+        logger.info("Stopping {} so that it can join the running cluster", context.description());
+      } else {
+        logger.error("Stopping {}: {}", context.description(), cause.getMessage(), cause);
+      }
     } finally {
       // Logging can fail when memory is exhausted.
       context.onFatal().accept(cause);

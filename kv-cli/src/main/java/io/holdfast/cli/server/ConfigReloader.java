@@ -25,6 +25,9 @@ final class ConfigReloader implements Runnable {
   private FileVersions seen;
   private String failure = "";
   private int pollsSinceTry;
+  private final ThreadScheduler timer = ThreadScheduler.create("holdfast-reload");
+  private final Repeating polls =
+      new Repeating("check the configuration files", timer, POLL_INTERVAL, this::poll);
 
   /** Creates the reloader of a node that started with {@code atStart}, from {@code files}. */
   ConfigReloader(HoldfastNode node, ConfigSource setup, ServerConfig atStart, FileVersions files) {
@@ -36,14 +39,14 @@ final class ConfigReloader implements Runnable {
     this.seen = files;
   }
 
-  /** Polls the files until the process ends. */
+  /** Polls the files until {@link #close}. */
   void watch() {
-    new Repeating(
-            "check the configuration files",
-            ThreadScheduler.create("holdfast-reload"),
-            POLL_INTERVAL,
-            this::poll)
-        .start();
+    polls.start();
+  }
+
+  void close() {
+    polls.close();
+    timer.close();
   }
 
   /** Reloads changed files once two polls in a row have seen the same contents. */

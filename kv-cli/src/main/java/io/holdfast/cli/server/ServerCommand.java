@@ -1,5 +1,7 @@
 package io.holdfast.cli.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.cli.config.ServerConfig.Settings;
 import io.holdfast.cli.support.DirectoryConverter;
@@ -12,6 +14,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.raft.cluster.JoinRequiredException;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.StorageFaultException;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +39,7 @@ import picocli.CommandLine.Spec;
     name = "server",
     description = "Run a server for Holdfast and NATS clients.",
     footer = {
-      "%nWhen ready, prints 'listening on nats://HOST:PORT' as the first line of standard output.",
+      "%nOnce its port is open, prints 'listening on nats://HOST:PORT' first on standard output.",
       "With --http, the second line is 'pages on http://HOST:PORT'. Logs go to standard error.",
       "%nEnvironment:",
       "  HOLDFAST_DATA       data directory, unless --data is given",
@@ -191,21 +195,62 @@ public final class ServerCommand implements Callable<Integer> {
     }
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> threadDied(thread, failure, directory));
-    var files = FileVersions.of(settings.watchFiles() ? setup.files(config) : List.of());
-    HoldfastNode node = start(builder(setup, config, directory));
-    // Warn only after a successful start, so that a failed start prints just its error.
-    warn(config);
-    if (hangUp != null) {
+    var running = new AtomicReference<@Nullable HoldfastNode>();
+
+    // An empty node gets a new identity when it joins, so it has to be opened again.
+    for (ServerConfig next = config; ; next = setup.read()) {
+      serveUntilJoin(setup, next, directory, hangUp, running);
+    }
+  }
+
+  /** Returns only if the node is empty and has found that a running cluster is waiting for it. */
+  private void serveUntilJoin(
+      ConfigSource setup,
+      ServerConfig config,
+      Path directory,
+      @Nullable SighupHandler hangUp,
+      AtomicReference<@Nullable HoldfastNode> running)
+      throws InterruptedException {
+    boolean watchFiles = config.settings().watchFiles();
+    var files = FileVersions.of(watchFiles ? setup.files(config) : List.of());
+    var joinRequired = new CountDownLatch(1);
+    HoldfastNode.Builder builder =
+        builder(setup, config, directory)
+            .onFatal(
+                failure -> {
+                  if (failure instanceof JoinRequiredException) {
+                    joinRequired.countDown();
+                  } else {
+                    halt(failure, directory);
+                  }
+                });
+    try (HoldfastNode node = start(builder)) {
+      if (running.getAndSet(node) == null) {
+        Runtime.getRuntime()
+            .addShutdownHook(
+                new Thread(() -> requireNonNull(running.get()).close(), "holdfast-shutdown"));
+        HeapMonitor.start();
+      }
+      // Warn only after a successful start, so that a failed start prints just its error.
+      warn(config);
       var reloader = new ConfigReloader(node, setup, config, files);
-      hangUp.onSignal(reloader);
-      if (settings.watchFiles()) {
-        reloader.watch();
+      if (hangUp != null) {
+        hangUp.onSignal(reloader);
+        if (watchFiles) {
+          reloader.watch();
+        }
+      }
+      printAddresses(node);
+      joinRequired.await();
+      reloader.close();
+    } catch (CannotServeException e) {
+      if (joinRequired.getCount() > 0) {
+        throw e;
       }
     }
-    var closed = new CountDownLatch(1);
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> close(node, closed), "holdfast-shutdown"));
-    HeapMonitor.start();
+  }
+
+  private void printAddresses(HoldfastNode node) {
     spec.commandLine().getOut().println("listening on " + node.url().orElseThrow());
     node.httpUrl().ifPresent(url -> spec.commandLine().getOut().println("pages on " + url));
     node.httpUrl()
@@ -217,8 +262,6 @@ public final class ServerCommand implements Callable<Integer> {
                         "console on "
                             + url.replaceFirst("//(0[.]0[.]0[.]0|\\[[0:]+])", "//localhost")
                             + "/ui"));
-    closed.await();
-    return ExitCode.DONE;
   }
 
   private HoldfastNode.Builder builder(ConfigSource setup, ServerConfig config, Path directory) {
@@ -227,8 +270,7 @@ public final class ServerCommand implements Callable<Integer> {
         HoldfastNode.builder()
             .listen(firstOf(host, settings.host(), LOOPBACK), firstOf(port, settings.port(), 4222))
             .limits(settings::limit)
-            .access(config.access())
-            .onFatal(failure -> halt(failure, directory));
+            .access(config.access());
     if (memory) {
       builder.memory();
     } else {
@@ -328,11 +370,6 @@ public final class ServerCommand implements Callable<Integer> {
     CannotServeException(HoldfastException cause) {
       super(cause.getMessage(), cause);
     }
-  }
-
-  private static void close(HoldfastNode node, CountDownLatch closed) {
-    node.close();
-    closed.countDown();
   }
 
   /**

@@ -40,6 +40,7 @@ class ConfigReloaderTest {
 
   @AfterEach
   void stop() {
+    reloader.close();
     node.close();
   }
 

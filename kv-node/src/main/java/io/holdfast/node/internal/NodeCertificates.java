@@ -1,6 +1,5 @@
 package io.holdfast.node.internal;
 
-import io.holdfast.raft.internal.node.PeerLinks;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.time.Repeating;
@@ -39,13 +38,14 @@ public final class NodeCertificates implements AutoCloseable {
    *
    * @param peers the certificate for peers, or null to keep the one in use
    */
-  public record Loaded(@Nullable ServerTls tls, List<CertificateExpiry> dates, LinkTls.@Nullable Loaded peers) {}
+  public record Loaded(
+      @Nullable ServerTls tls, List<CertificateExpiry> dates, LinkTls.@Nullable Loaded peers) {}
 
   private final @Nullable ClusterOptions cluster;
   private final @Nullable LinkTls peers;
-private final List<Runnable> onClose = new ArrayList<>();
+  private final List<Runnable> onClose = new ArrayList<>();
   private volatile Loaded clients;
-  
+
   private List<String> logged = List.of();
   private Instant loggedAt = Instant.MIN;
 
@@ -57,7 +57,11 @@ private final List<Runnable> onClose = new ArrayList<>();
   public NodeCertificates(@Nullable TlsOptions tls, @Nullable ClusterOptions cluster) {
     this.cluster = cluster;
     this.clients = load(tls);
-    this.peers = PeerLinks.loadTls(cluster);
+    PeerTls files = cluster == null ? null : cluster.tls();
+    this.peers =
+        cluster == null || files == null
+            ? null
+            : LinkTls.load(files.authorities(), files.certificate(), files.key(), cluster.self());
   }
 
   /** Returns the certificates for the connections to peers, or null if those have no TLS. */
@@ -69,8 +73,10 @@ private final List<Runnable> onClose = new ArrayList<>();
     return tls == null
         ? new Loaded(null, List.of(), null)
         : new Loaded(
-            ServerTls.load(tls), CertificateExpiry.read(tls.certificate(), tls.authorities()), null);
-}
+            ServerTls.load(tls),
+            CertificateExpiry.read(tls.certificate(), tls.authorities()),
+            null);
+  }
 
   private List<CertificateExpiry> peerDates() {
     PeerTls tls = cluster == null ? null : cluster.tls();
@@ -98,7 +104,8 @@ private final List<Runnable> onClose = new ArrayList<>();
   public Loaded checkChanges(@Nullable TlsOptions tls) {
     Loaded loaded = checkClientFiles(tls, clients.dates());
     List<CertificateExpiry> dates = peerDates();
-    boolean expiredInUse = peers != null && dates.equals(peers.dates()) && dates.get(0).isExpired(Instant.now());
+    boolean expiredInUse =
+        peers != null && dates.equals(peers.dates()) && dates.get(0).isExpired(Instant.now());
     return expiredInUse ? loaded : withPeerFiles(loaded);
   }
 
@@ -140,7 +147,8 @@ private final List<Runnable> onClose = new ArrayList<>();
     }
     if (all().findAny().isPresent()) {
       warn(Instant.now());
-      var timer = new Repeating("check the certificates", scheduler, INTERVAL, () -> warn(Instant.now()));
+      var timer =
+          new Repeating("check the certificates", scheduler, INTERVAL, () -> warn(Instant.now()));
       timer.start();
       onClose.add(timer::close);
     }
@@ -212,7 +220,8 @@ private final List<Runnable> onClose = new ArrayList<>();
   }
 
   private Stream<CertificateExpiry> all() {
-    return Stream.concat(clients.dates().stream(), peers == null ? Stream.empty() : peers.dates().stream());
+    return Stream.concat(
+        clients.dates().stream(), peers == null ? Stream.empty() : peers.dates().stream());
   }
 
   @Override

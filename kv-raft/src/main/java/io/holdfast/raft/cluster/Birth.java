@@ -78,6 +78,11 @@ public sealed interface Birth {
         : "begun " + ((Begun) this).id();
   }
 
+  /** Returns whether an encoded state, which may be malformed, is an {@link Awaited}. */
+  static boolean isAwaited(String text) {
+    return text.startsWith("awaited ");
+  }
+
   /** Returns the cluster ID in an encoded state, or an empty string before bootstrap completes. */
   static String idIn(String text) {
     return !text.isEmpty() && parse(text) instanceof Begun begun ? begun.id() : "";

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * committed to the same IDs, bootstrap is complete. Raft messages pass only between nodes that have
  * completed it, so every peer can later detect a lost directory.
  *
- * <p>Thread-safe. State is persisted under the monitor.
+ * <p>Thread-safe. State is persisted under the monitor, which {@link #told} does not need.
  */
 public final class Founding implements Belonging {
   private static final Logger logger = LoggerFactory.getLogger(Founding.class);
@@ -38,7 +39,11 @@ public final class Founding implements Belonging {
   private final Consumer<HoldfastException> onReplaced;
   private final SortedMap<Integer, Long> claims = new TreeMap<>();
   private final Set<Integer> bound = new HashSet<>();
-  private Birth birth;
+  private volatile Birth birth;
+
+  /** Outlasts the bootstrap, because a handshake from before its end may still arrive. */
+  private @Nullable Agreed agreement;
+
   private boolean replaced;
 
   /**
@@ -64,7 +69,8 @@ public final class Founding implements Belonging {
     if (known instanceof Awaited awaited) {
       claims.put(self, awaited.claim());
       commitIfAllReceived();
-    } else if (known instanceof Agreed) {
+    } else if (known instanceof Agreed agreed) {
+      agreement = agreed;
       bound.add(self);
     }
     if (!(birth instanceof Begun)) {
@@ -73,7 +79,7 @@ public final class Founding implements Belonging {
   }
 
   @Override
-  public synchronized String told() {
+  public String told() {
     return birth.text();
   }
 
@@ -127,7 +133,7 @@ public final class Founding implements Belonging {
       commitIfAllReceived();
       return NOT_BEGUN;
     }
-    return birth instanceof Agreed mine && mine.has(number, theirs.claim())
+    return agreement != null && agreement.has(number, theirs.claim())
         ? NOT_BEGUN
         : new Apart(
             "the peer has a new data directory instead of its original one: if that was "
@@ -143,6 +149,7 @@ public final class Founding implements Belonging {
   private void bind(Agreed to) {
     persist.accept(to.text());
     birth = to;
+    agreement = to;
     bound.add(self);
     finishIfAllCommitted(to);
   }

@@ -4,8 +4,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Runs on
- * transport threads and may block only during bootstrap.
+ * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Only {@link
+ * #hear} and {@link #superseded} may block; the others run on event loops.
  */
 public interface Belonging {
   /** Returns the cluster identity to send in a handshake, at most 255 bytes. */
@@ -26,6 +26,14 @@ public interface Belonging {
 
   /** Called when a peer expects a later incarnation at this node's address. */
   default void superseded() {}
+
+  /**
+   * Returns whether a mismatch of identities needs no report, because this node or the peer that
+   * sent {@code told} is empty and about to join.
+   */
+  default boolean isJoinPending(String told) {
+    return false;
+  }
 
   /** The result of the check. */
   sealed interface Verdict {}

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An incoming peer connection. Requests are accepted only after the handshake has verified the
- * cluster and target node. Confined to its event loop. Requests run in order: quick ones on the
- * loop, the others on worker threads.
+ * cluster and target node. Confined to its event loop. Quick requests run on the loop, and the
+ * others in order on worker threads.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
@@ -95,26 +96,50 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       throw new MalformedFrameException(
           "received a " + frame.getClass().getSimpleName() + " frame before the handshake");
     }
-    String wrong = rejectionReason(hello);
+    String mismatch = rejectionReason(hello);
     LinkSecurity security = options.security();
-    if (wrong == null && security != null) {
-      wrong = security.rejectionReason(ctx.pipeline(), hello.from());
-    }
-    if (wrong != null) {
+    String untrusted =
+        mismatch == null && security != null
+            ? security.rejectionReason(ctx.pipeline(), hello.from())
+            : null;
+    // The verdict can wait for the bootstrap state to be synced.
+    inOrder.execute(
+        () -> {
+          try {
+            Belonging.Verdict verdict = verdict(hello, mismatch, untrusted);
+            ctx.executor().execute(() -> conclude(ctx, hello.from(), verdict));
+          } catch (RejectedExecutionException closing) {
+            logger.debug("The transport closed during a handshake", closing);
+          } catch (RuntimeException e) {
+            ctx.pipeline().fireExceptionCaught(e);
+          }
+        });
+  }
+
+  private Belonging.Verdict verdict(
+      LinkFrame.Hello hello, @Nullable String mismatch, @Nullable String untrusted) {
+    Belonging cluster = options.cluster();
+    if (mismatch != null) {
       if (hello.to().getPort() > options.self().getPort()) {
-        options.cluster().superseded();
+        cluster.superseded();
       }
-      refuse(ctx, hello.from(), wrong);
-      return;
+      return cluster.isJoinPending(hello.cluster())
+          ? new Belonging.NotBegun()
+          : new Belonging.Apart(mismatch);
     }
     // Check this last, because it can change the bootstrap state.
-    Belonging.Verdict verdict = options.cluster().hear(hello.from(), hello.cluster());
+    return untrusted == null
+        ? cluster.hear(hello.from(), hello.cluster())
+        : new Belonging.Apart(untrusted);
+  }
+
+  private void conclude(ChannelHandlerContext ctx, Endpoint peer, Belonging.Verdict verdict) {
     if (verdict instanceof Belonging.Apart apart) {
-      refuse(ctx, hello.from(), apart.why());
+      refuse(ctx, peer, apart.why());
     } else if (verdict instanceof Belonging.NotBegun) {
       ctx.writeAndFlush(new LinkFrame.NotYet());
     } else {
-      from = hello.from();
+      from = peer;
       ctx.writeAndFlush(new LinkFrame.Welcome());
     }
   }
@@ -154,7 +179,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     if (handler.takesLong(request.content())) {
       threads.execute(task);
     } else if (handler.isQuick(request.content())) {
-      inOrder.run(task);
+      task.run();
     } else {
       inOrder.execute(task);
     }

@@ -183,7 +183,11 @@ public final class NettyLink implements PeerLink {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       requests = null;
-      listening.close();
+      var unbound = listening.close();
+      if (!listening.eventLoop().inEventLoop()) {
+        // The node may be opened again at once.
+        unbound.awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
+      }
       inbound.close();
       peers.values().forEach(OutboundPeer::close);
       shutDown();

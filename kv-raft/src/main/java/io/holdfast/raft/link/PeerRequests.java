@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 public interface PeerRequests {
   /**
    * Handles a request. Requests on one connection arrive serially and in order, unless {@link
-   * #takesLong} applies.
+   * #takesLong} or {@link #isQuick} applies.
    *
    * @param answer receives the response at most once, on any thread
    */
@@ -19,7 +19,10 @@ public interface PeerRequests {
     return false;
   }
 
-  /** Returns whether the request normally needs no I/O, so that it may run on the event loop. */
+  /**
+   * Returns whether the request may run on the event loop, ahead of earlier ones. It must need
+   * neither the disk nor a lock that a disk call can hold, which rules out every lock of JRaft.
+   */
   default boolean isQuick(Message request) {
     return false;
   }

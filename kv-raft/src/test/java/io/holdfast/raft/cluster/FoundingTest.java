@@ -89,6 +89,17 @@ class FoundingTest {
 
   /** Each may have ended before it heard that the others had agreed, too. */
   @Test
+  void shouldNotTakeALateHandshakeOfAFounderForANewDirectory() {
+    List<Founder> all = founders();
+    String late = all.get(1).running.told();
+    talk(all);
+
+    var verdict = all.get(0).running.hear(all.get(1).self.endpoint(), late);
+
+    assertInstanceOf(Belonging.NotBegun.class, verdict);
+  }
+
+  @Test
   void shouldBootstrapAfterAllInitialMembersHaveRestarted() {
     List<Founder> all = founders();
     all.get(0).hear(all.get(1));

@@ -95,7 +95,8 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldPreserveTheOrderOfMixedQuickAndSlowRequests() throws Exception {
+  void shouldAnswerQuickRequestsWhileOthersWaitInOrder() throws Exception {
+    var disk = new CompletableFuture<Void>();
     var seen = Collections.synchronizedList(new ArrayList<Long>());
     var one = link(ONE);
     link(TWO)
@@ -103,19 +104,27 @@ class NettyLinkTest {
             new PeerRequests() {
               @Override
               public void handle(Message request, Consumer<Message> answer) {
-                seen.add(termOf(voteOf(request)));
+                if (!isQuick(request)) {
+                  disk.join();
+                  seen.add(termOf(voteOf(request)));
+                }
                 answer.accept(voteOf(request));
               }
 
               @Override
               public boolean isQuick(Message request) {
-                return termOf(voteOf(request)) % 10 != 5;
+                return termOf(voteOf(request)) == 1_000;
               }
             });
     connect(one, TWO);
     CompletableFuture<Message> last = new CompletableFuture<>();
     for (long term = 0; term < 1_000; term++) {
       last = ask(one, TWO, vote(term), LONG);
+    }
+    try {
+      ask(one, TWO, vote(1_000), LONG).get(20, TimeUnit.SECONDS);
+    } finally {
+      disk.complete(null);
     }
     last.get(20, TimeUnit.SECONDS);
     assertEquals(LongStream.range(0, 1_000).boxed().toList(), seen);

@@ -280,7 +280,15 @@ class RunbookIT {
         lose(node);
       }
       run("restore", 1);
-      startAll();
+      // The empty nodes go first, and must wait for the restored one.
+      for (int node : List.of(3, 2, 1)) {
+        start(node);
+      }
+      awaitHealthy();
+      for (int node : NODES) {
+        String log = Files.readString(folder.resolve("n" + node + ".err"));
+        assertFalse(log.contains("cluster heal"), log);
+      }
 
       try (var other = connect(3);
           var next = Locks.on(other);

@@ -1,6 +1,5 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
@@ -10,6 +9,7 @@ import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.cluster.Roster;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.Belonging;
+import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NettyLink;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.Disk;
@@ -63,12 +63,11 @@ public final class Rejoining {
    * Makes a directory that has never taken part in Raft a member, if a cluster is waiting for it.
    * Its identity changes in one step, after the cluster has admitted it.
    */
-  public static void attempt(ClusterOptions cluster, @Nullable LinkTls tls, Path folder, Disk disk, Duration timeout) {
+  public static void attempt(
+      ClusterOptions cluster, @Nullable LinkTls tls, Path folder, Disk disk, Duration timeout) {
     JoinToken given = cluster.token();
     var found = DataDirectory.identityAt(folder, disk);
-    boolean applies =
-        given == null ? cluster.begins() && cluster.nodes().size() > 1 : found.isPresent();
-    if (!applies) {
+    if (given == null ? !inquires(cluster) : found.isEmpty()) {
       return;
     }
     var identity = found.orElseGet(() -> NodeIdentity.expected(cluster, folder, found));
@@ -82,14 +81,19 @@ public final class Rejoining {
     }
   }
 
-  private static boolean isUnused(DataDirectory directory) {
+  /** Returns whether a node with these options asks its peers for a join token. */
+  static boolean inquires(ClusterOptions cluster) {
+    return cluster.token() == null && cluster.begins() && cluster.nodes().size() > 1;
+  }
+
+  static boolean isUnused(DataDirectory directory) {
     return directory.birth().isEmpty()
         ? !directory.member()
         : Birth.parse(directory.birth()) instanceof Birth.Awaited awaited
             && awaited.place().equals(directory.identity().clusterId());
   }
 
-  private static @Nullable JoinToken inquire(ClusterOptions cluster, @Nullable LinkTls tls, long claim) {
+  static @Nullable JoinToken inquire(ClusterOptions cluster, @Nullable LinkTls tls, long claim) {
     Roster configured = Roster.founding(cluster.nodes());
     ClusterNode self = configured.require(cluster.self());
     try (var link = outbound(cluster, tls, self.member(), configured, "none")) {
@@ -108,7 +112,11 @@ public final class Rejoining {
   }
 
   private static void join(
-      ClusterOptions cluster, @Nullable LinkTls tls, DataDirectory directory, JoinToken token, Duration timeout) {
+      ClusterOptions cluster,
+      @Nullable LinkTls tls,
+      DataDirectory directory,
+      JoinToken token,
+      Duration timeout) {
     logger.info("Joining cluster {} as node {}", token.birth(), cluster.self());
     String birth = new Birth.Begun(token.birth()).text();
     Roster roster = token.roster();
@@ -123,7 +131,9 @@ public final class Rejoining {
   /** Opens a temporary transport that leaves the node's peer port free. */
   private static NettyLink outbound(
       ClusterOptions cluster, @Nullable LinkTls tls, Member self, Roster roster, String birth) {
-    return PeerLinks.open(cluster, tls,
+    return PeerLinks.open(
+        cluster,
+        tls,
         self,
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         new AddressBook(cluster.nodes(), roster),

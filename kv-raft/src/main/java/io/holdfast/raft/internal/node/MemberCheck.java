@@ -1,0 +1,77 @@
+package io.holdfast.raft.internal.node;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.cluster.AddressBook;
+import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.link.Belonging;
+import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.storage.DataDirectory;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds what the member list knows to the handshake check. Thread-safe. */
+public final class MemberCheck implements Belonging {
+  private final Belonging check;
+  private final AddressBook book;
+  private final DataDirectory directory;
+  private final ClusterOptions cluster;
+  private final JoinWatch watch;
+
+  /** Wraps {@code check}. {@code stop} receives a {@code JoinRequiredException}. */
+  public MemberCheck(
+      Belonging check,
+      AddressBook book,
+      DataDirectory directory,
+      ClusterOptions cluster,
+      @Nullable LinkTls tls,
+      Consumer<HoldfastException> stop) {
+    this.check = check;
+    this.book = book;
+    this.directory = directory;
+    this.cluster = cluster;
+    this.watch =
+        new JoinWatch(
+            () -> Rejoining.inquire(cluster, tls, directory.stamp()) != null,
+            stop,
+            check::superseded);
+  }
+
+  @Override
+  public String answer(String inquiry) {
+    return Rejoining.answer(inquiry, directory, book.roster());
+  }
+
+  @Override
+  public void superseded() {
+    if (Rejoining.inquires(cluster) && Rejoining.isUnused(directory)) {
+      watch.start();
+    } else {
+      check.superseded();
+    }
+  }
+
+  @Override
+  public boolean isJoinPending(String told) {
+    return watch.isPending()
+        || (Birth.isAwaited(told)
+            && book.roster().nodes().stream()
+                .anyMatch(node -> node.claim() == 0 && node.member().incarnation() > 0));
+  }
+
+  @Override
+  public String told() {
+    return check.told();
+  }
+
+  @Override
+  public Verdict hear(Endpoint peer, String identity) {
+    return check.hear(peer, identity);
+  }
+
+  @Override
+  public String nameOf(Endpoint node) {
+    return book.nameOf(node);
+  }
+}

@@ -15,7 +15,7 @@ public final class FailingWorker {
   /** Takes the server's URL. */
   public static void main(String[] arguments) throws InterruptedException {
     var store = RemoteStore.connect(LibraryClient.options(List.of(arguments)));
-    Partitions.on(store, options -> options.leaseTtl(Duration.ofDays(1)))
+    Partitions.on(store, options -> options.leaseTtl(Duration.ofSeconds(2)))
         .of("tenants", List.of("tenant ü"))
         .run(
             (partition, hold) -> {

@@ -1,7 +1,6 @@
 package io.holdfast.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.Holdfast;
@@ -58,25 +57,25 @@ class NotesAndReceiptsUpgradeIT {
     try (var servers = new Servers(directory, 1)) {
       servers.start(release);
       String url = servers.urls().get(0);
-      clients.add(release.start(FailingWorker.class, List.of(url), directory.resolve("worker")));
       String earlier = startAgent(release, url);
       var receipts = new ArrayList<Object>();
       for (String hold : HOLDS) {
         receipts.add(post(earlier + "/v1/acquire/" + hold + "ttl=1h").get("receipt"));
       }
-      Eventually.until(Client.TIMEOUT, "the note", () -> reportsTheFailure(url));
       killClients();
       servers.kill();
 
       servers.start(Build.CURRENT);
 
-      assertTrue(reportsTheFailure(url), "status no longer reads the note");
+      // A note ends with its worker, so the worker must be running.
+      clients.add(release.start(FailingWorker.class, List.of(url), directory.resolve("worker")));
       String current = startAgent(Build.CURRENT, url);
       for (Object receipt : receipts) {
         String request = current + "/v1/release/unknown?receipt=" + receipt;
         assertEquals(true, post(request).get("released"), request);
         assertEquals(false, post(request).get("released"), request);
       }
+      Eventually.until(Client.TIMEOUT, "the note in status", () -> reportsTheFailure(url));
     }
   }
 

@@ -40,7 +40,8 @@ public record Fleet(long revision, List<InstanceReport> instances) {
   }
 
   /**
-   * Lists the instances that reject a staged change. Instances report a rejection within 2 seconds.
+   * Lists the instances that reject a setting which a staged change writes. Instances report a
+   * rejection within 2 seconds.
    *
    * @param change the staged change
    * @return one line per instance, with its name and first reason

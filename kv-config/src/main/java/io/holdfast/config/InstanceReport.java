@@ -65,10 +65,11 @@ public record InstanceReport(
   }
 
   /**
-   * Attributes a rejection to a change by revision. Deletions are checked separately: an instance
-   * that never saw the deleted key reports the older revision of the remaining keys.
+   * Attributes a rejection to a change of the same setting, unless the rejection is older. An
+   * instance that never saw a deleted key reports the older revision of the remaining keys.
    */
   private static boolean isDueTo(StagedChange change, String name, Rejection why) {
-    return why.revision() >= change.revision() || change.deletesUnder(name);
+    return change.valuesOf(name).stream()
+        .anyMatch(value -> why.revision() >= change.revision() || value.isEmpty());
   }
 }

@@ -2,6 +2,9 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.rollout.StagedChanges;
 import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,11 +34,21 @@ public record StagedChange(
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
-  /** Returns whether it deletes a key under {@code prefix}; an empty prefix matches every key. */
-  boolean deletesUnder(String prefix) {
-    String beginning = prefix.isEmpty() ? "" : prefix + ".";
+  /**
+   * Returns its new values for a setting, which is a key or the prefix of a record's keys in any
+   * spelling. An empty prefix matches every key.
+   */
+  List<Optional<String>> valuesOf(String setting) {
+    String beginning = setting.isEmpty() ? "" : withoutSpelling(setting);
     return values.entrySet().stream()
-        .anyMatch(each -> each.getValue().isEmpty() && each.getKey().startsWith(beginning));
+        .filter(each -> withoutSpelling(each.getKey()).startsWith(beginning))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  /** Returns the letters and digits of each segment, in lower case and followed by a dot. */
+  private static String withoutSpelling(String key) {
+    return key.replace('[', '.').replaceAll("[^\\p{L}\\p{N}.]", "").toLowerCase(Locale.ROOT) + ".";
   }
 
   /**

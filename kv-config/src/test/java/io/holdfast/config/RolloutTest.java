@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change that some instances see first. */
 class RolloutTest {
@@ -238,6 +239,31 @@ class RolloutTest {
     world.time.advance(REPORTED);
 
     assertEquals("", world.get(rollout.stagedAsync()).orElseThrow().withdrawn());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"limits.parallel", "mail.hostname", "mail.port"})
+  void shouldNotWithdrawAStagedChangeBecauseOfALaterRejectionOfAnotherKey(String key) {
+    var other = view("web-1", "eu").value(key, 0);
+    stage(writer.edit().put("mail.host", "new").delete("old"), zone("eu").maxRejections(0));
+
+    world.put(key, "many");
+    world.time.advance(REPORTED);
+
+    assertTrue(other.rejection().isPresent());
+    assertEquals("", world.get(rollout.stagedAsync()).orElseThrow().withdrawn());
+    world.get(rollout.promoteAsync());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mail.maxRetries", "mail.max-retries", "mail.max_retries"})
+  void shouldWithdrawARejectedChangeInAnySpelling(String key) {
+    view("web-1", "eu").value("mail.maxRetries", 0);
+
+    stage(writer.edit().put(key, "many"), zone("eu").maxRejections(0));
+    world.time.advance(REPORTED);
+
+    assertTrue(world.get(rollout.stagedAsync()).orElseThrow().withdrawn().contains("'many'"));
   }
 
   @Test

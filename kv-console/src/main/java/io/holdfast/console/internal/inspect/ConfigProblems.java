@@ -98,9 +98,9 @@ final class ConfigProblems {
                 Problems.message(rejection.reason()));
     StagedChange staged = report.staged();
     String target = Problem.argument(bucket);
-    if (staged != null
-        && rejection.revision() >= staged.revision()
-        && !new Fleet(0, instances).refusalsOf(staged).isEmpty()) {
+    boolean isStaged = staged != null && rejectsStaged(instances, name, staged);
+    // After a later write, either the staged or the newer value may be the invalid one.
+    if (staged != null && isStaged && rejection.revision() == staged.revision()) {
       return problem(
           Kind.SETTING_REJECTED,
           bucket,
@@ -111,7 +111,7 @@ final class ConfigProblems {
     }
     // If an instance accepts the value, the fault may be in the others, and it must keep the value.
     ConfigDiff back =
-        history == null || instances.size() < report.instances().size()
+        isStaged || history == null || instances.size() < report.instances().size()
             ? null
             : restoration(name, instances, history);
     if (back == null) {
@@ -136,6 +136,22 @@ final class ConfigProblems {
                 back.to(),
                 (keys.get(0).startsWith("-") && !bucket.startsWith("-") ? "-- " : "")
                     + keys.stream().map(Problem::quote).collect(Collectors.joining(" "))));
+  }
+
+  private static boolean rejectsStaged(
+      List<InstanceReport> instances, String name, StagedChange staged) {
+    List<InstanceReport> ofSetting =
+        instances.stream()
+            .map(
+                each ->
+                    new InstanceReport(
+                        each.instance(),
+                        each.revision(),
+                        each.state(),
+                        each.staged(),
+                        Map.of(name, Objects.requireNonNull(each.refusals().get(name)))))
+            .toList();
+    return !new Fleet(0, ofSetting).refusalsOf(staged).isEmpty();
   }
 
   /**

@@ -79,3 +79,23 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: [{labels: '{alertname="HoldfastAbsent"}', value: 1}]
+  # Cluster a loses one node and then the other, while b stays healthy.
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_problems{job="a",instance="n1",kind="no-leader",severity="error"}', values: 0x10 stale}
+      - {series: 'holdfast_problems{job="a",instance="n2",kind="no-leader",severity="error"}', values: 0x20 stale _x10 0x10}
+      - {series: 'holdfast_problems{job="b",instance="n3",kind="no-leader",severity="error"}', values: 0x45}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 25m
+        exp_samples: [{labels: 'ALERTS{alertname="HoldfastAbsent",alertstate="firing",job="a",severity="critical"}', value: 1}]
+      - {expr: ALERTS, eval_time: 35m, exp_samples: []}
+  # Prometheus has never reached a node.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="a"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="HoldfastAbsent"}', value: 1}]

@@ -20,11 +20,14 @@ spec:
           annotations:
             summary: "Problems of kind {{ $labels.kind }}: {{ $value }}. Run 'holdfast status' for details and repairs."
         - alert: HoldfastAbsent
-          expr: absent(holdfast_problems)
+          expr: >-
+            (count without (instance, pod, kind, severity) (last_over_time(holdfast_problems[1d]))
+            unless count without (instance, pod, kind, severity) (holdfast_problems))
+            or on () absent(holdfast_problems)
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: No node reports its problems. Check the processes or pods, and the scrape configuration.
+            summary: No node of this cluster reports its problems. Check the processes or pods, and the scrape configuration.
         - alert: HoldfastNodeDown
           expr: up == 0 and last_over_time(holdfast_cluster_term[1d])
           for: 1m

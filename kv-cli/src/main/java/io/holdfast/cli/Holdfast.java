@@ -26,6 +26,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.IntegerConverters;
 import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.OptionHelp;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.raft.storage.PlainReason;
@@ -118,6 +119,7 @@ public final class Holdfast extends CommandGroup {
     line.setUsageHelpAutoWidth(true);
     IntegerConverters.registerAt(line);
     VersionText.install(line);
+    OptionHelp.install(line);
     line.setParameterExceptionHandler(new UsageErrors());
     line.setStopAtPositional(false);
     line.setExecutionExceptionHandler(new FailureHandler(global));

@@ -188,6 +188,23 @@ class UsageTest {
     assertTrue(shown().contains("--ttl"), shown());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "job rm --help, --force",
+    "help job rm, --force",
+    "help cluster status, --check",
+    "lock --help, --wait",
+    "agent --help, --port"
+  })
+  void shouldListTheConnectionOptionsAfterACommandsOwn(String line, String own) {
+    assertEquals(ExitCode.DONE, run(line));
+
+    String[] parts = shown().split("\nConnection options:\n", -1);
+    assertEquals(2, parts.length, shown());
+    assertTrue(parts[0].contains(" " + own) && !parts[0].contains(" --tls-ca"), shown());
+    assertTrue(parts[1].contains(" --url") && parts[1].contains(" --tls-ca"), shown());
+  }
+
   @Test
   void shouldListExitCodesAndTheJsonOptionInTheHelp() {
     assertEquals(ExitCode.DONE, run("help"));

@@ -30,12 +30,23 @@ test('follows a lock from the command line, and shows its name as text', async (
   const [, token] = await holder.prints(/token (\S+)\n/);
   const waiter = client(...command);
   await page.follow(MARKUP);
-  await page.shows(token);
+  assert.equal(await page.getByTitle(token).textContent(), token.split('.').map(Number).join('.'));
   await page.shows(`pid-${waiter.pid}`);
   assert.equal(await page.locator('#content img').count(), 0);
   assert.match(await client('lock', 'ls', '--bucket=locks').exits(0), new RegExp(`pid-${waiter.pid} on \\S+ has waited for`));
   await Promise.all([holder.stop('SIGTERM'), waiter.stop('SIGTERM')]);
   await page.shows('There is no holder');
+});
+
+test('shows no table of the previous page while the next one loads', async () => {
+  await page.follow('Locks');
+  await page.shows('Deadlock');
+  await page.route('**/ui/api/*', () => {}); // Never answers.
+  await page.follow('Elections');
+  await page.getByText('Waiting for the server').waitFor();
+  assert.equal(await page.locator('#content').textContent(), '');
+  await page.unroute('**/ui/api/*');
+  await page.shows(/orders-\d:8080/);
 });
 
 test('escapes direction overrides and control characters', async () => {

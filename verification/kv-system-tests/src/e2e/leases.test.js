@@ -11,7 +11,7 @@ test('lists a lease with its owner and keys until it is revoked, and a group', a
   const page = await open(`${pages}/ui`);
 
   await page.follow('Leases');
-  await page.shows(`pid-${holder.pid}`);
+  await page.shows(`pid-${holder.pid} on `);
   await page.shows('lock.deploy');
   await checkLayout(page, 'leases');
 

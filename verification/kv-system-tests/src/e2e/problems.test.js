@@ -66,6 +66,8 @@ test('names every problem, and none after the repairs', async t => {
   await run('holdfast config stage settings limits.parallel=16 --label zone=eu');
   await page.follow('Configuration');
   await page.shows(/staged for 100% of the instances with zone=eu, and seen by 2/);
+  await run('holdfast config set settings limits.parallel=4');
+  await page.shows('hides a newer change of limits.parallel');
   await checkLayout(page, 'rollout');
   assert.deepEqual(page.problems, []);
 });

@@ -5,9 +5,13 @@ import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.console.internal.inspect.ConfigReport;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.net.json.JsonBody;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +35,9 @@ final class FleetView {
                 Comparator.comparing((InstanceReport each) -> each.refusals().isEmpty())
                     .thenComparing(fleet::isCurrent))
             .toList();
+    StagedChange staged = report.staged();
+    List<String> hidden =
+        staged == null || !staged.withdrawn().isEmpty() ? List.of() : hidden(query, staged);
     return JsonBody.of(
         body -> {
           query.page(body, rows, (row, each) -> instance(row, each, fleet));
@@ -43,11 +50,19 @@ final class FleetView {
                   "rejecting",
                   fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
               .number("malformed", report.malformed());
-          StagedChange staged = report.staged();
           if (staged != null) {
-            body.object("staged", out -> staged(out, staged, fleet));
+            body.object("staged", out -> staged(out.texts("hidden", hidden), staged, fleet));
           }
         });
+  }
+
+  /** Returns the staged keys that have a newer stored value, if the user may read them. */
+  private static List<String> hidden(Query query, StagedChange staged) throws InterruptedException {
+    try {
+      return Waiting.on(StagedKeys.read(query.open(query.parameter("bucket")), staged)).changed();
+    } catch (UnauthorisedException | InvalidArgumentException unreadable) {
+      return List.of();
+    }
   }
 
   /** An instance that rejects a value has seen the latest revision, but does not run it. */

@@ -6,6 +6,7 @@ import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.net.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,9 +25,7 @@ final class GroupsView {
       // Any writer can store such a key, so its name need not be one that a client would accept.
       String key = member.key();
       var keys = new GroupKeys(LockKeys.name(key), key.substring(0, key.lastIndexOf('.') + 1));
-      owners
-          .computeIfAbsent(keys.name(), name -> new ArrayList<>())
-          .add(keys.member(member).owner());
+      owners.computeIfAbsent(keys.name(), name -> new ArrayList<>()).add(LockRecord.label(member));
     }
     var rows =
         owners.entrySet().stream()
@@ -52,9 +51,9 @@ final class GroupsView {
     var keys = GroupKeys.of(query.parameter("name"));
     List<Entry> rows =
         query.entries(List.of(keys.filter())).items().stream()
-            .filter(entry -> query.matches(keys.member(entry).owner()))
+            .filter(entry -> query.matches(LockRecord.label(entry)))
             .sorted(
-                Comparator.comparing((Entry entry) -> keys.member(entry).owner())
+                Comparator.comparing((Entry entry) -> LockRecord.label(entry))
                     .thenComparing(Entry::key))
             .toList();
     return JsonBody.of(
@@ -65,7 +64,7 @@ final class GroupsView {
                 (row, entry) -> {
                   Group.Member member = keys.member(entry);
                   row.text("id", member.id())
-                      .text("owner", member.owner())
+                      .text("owner", LockRecord.label(entry))
                       .number("since", entry.created().toEpochMilli());
                   ValuePreview.write(row, keys.name(), member.value(), ValuePreview.SHORT);
                 }));

@@ -18,7 +18,7 @@ final class LeasesView {
             .filter(
                 lease ->
                     query.matches(lease.key())
-                        || query.matches(lease.owner())
+                        || query.matches(lease.label())
                         || lease.keys().stream().anyMatch(query::matches))
             .toList();
     return JsonBody.of(body -> query.page(body, leases, LeasesView::lease));
@@ -26,7 +26,7 @@ final class LeasesView {
 
   private static void lease(JsonBody row, StoredLease lease) {
     row.text("key", lease.key())
-        .text("owner", lease.owner())
+        .text("owner", lease.label())
         .number("ttl", lease.ttl().toMillis())
         .number("remaining", lease.remaining(Instant.now()).toMillis())
         .number("keyCount", lease.keys().size())

@@ -6,10 +6,14 @@ import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.inspect.WaitGraph;
+import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.net.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The locks of a bucket with their holders, waiters and deadlocks. Elections are mutexes too. */
 final class LockViews {
@@ -17,7 +21,7 @@ final class LockViews {
   private static final int MAX_CYCLE_SHOWN = 20;
 
   /** A holder has place 0. */
-  private record Position(LockEntry party, long place) {}
+  private record Position(LockEntry party, int permits, long place) {}
 
   private LockViews() {}
 
@@ -52,9 +56,9 @@ final class LockViews {
     var found = new ArrayList<Position>();
     for (LockState lock : new LockTable(query.entries(LockTable.filters(name)).items()).locks()) {
       if (lock.kind().label().equals(query.parameter("kind"))) {
-        lock.holders().forEach(holder -> found.add(new Position(holder, 0)));
+        holds(lock).forEach((holder, permits) -> found.add(new Position(holder, permits, 0)));
         for (int i = 0; i < lock.waiters().size(); i++) {
-          found.add(new Position(lock.waiters().get(i), i + 1L));
+          found.add(new Position(lock.waiters().get(i), 0, i + 1L));
         }
       }
     }
@@ -65,8 +69,20 @@ final class LockViews {
                 body,
                 found,
                 (row, each) ->
-                    party(
-                        row.number("place", each.place()), name, each.party(), each.place() == 0)));
+                    party(row.number("place", each.place()), name, each.party(), each.permits())));
+  }
+
+  /** Returns the permits of each hold. Each permit is an entry, and the first has the token. */
+  private static Map<LockEntry, Integer> holds(LockState lock) {
+    var first = new HashMap<Object, LockEntry>();
+    var permits = new LinkedHashMap<LockEntry, Integer>();
+    for (LockEntry holder : lock.holders()) {
+      LockRecord record =
+          lock.kind() == LockState.Kind.SEMAPHORE ? LockRecord.of(holder.entry()) : null;
+      Object hold = record == null ? holder : List.of(record.lease(), record.attempt());
+      permits.merge(first.computeIfAbsent(hold, key -> holder), 1, Integer::sum);
+    }
+    return permits;
   }
 
   private static LockEntry first(LockState lock) {
@@ -74,23 +90,28 @@ final class LockViews {
   }
 
   private static void lock(JsonBody row, LockState lock, LockEntry shown) {
+    Map<LockEntry, Integer> holds = holds(lock);
     row.text("name", lock.name())
         .text("kind", lock.kind().label())
-        .number("holders", lock.holders().size())
+        .number("holders", holds.size())
         .number("waiters", lock.waiters().size());
     if (!lock.holders().isEmpty()) {
-      row.object("holder", holder -> party(holder, lock.name(), shown, true));
+      row.object(
+          "holder", holder -> party(holder, lock.name(), shown, holds.getOrDefault(shown, 1)));
     }
   }
 
-  private static void party(JsonBody out, String lock, LockEntry party, boolean holds) {
+  /** Writes a holder, or a waiter if it has no permits. */
+  private static void party(JsonBody out, String lock, LockEntry party, int permits) {
     LockStatus.Holder details = party.details();
     out.text("owner", details.owner())
         .text("host", details.host())
         .text("mode", party.mode())
         .number("since", details.since().toEpochMilli());
-    if (holds) {
-      out.text("token", details.token().toString()).text("grip", details.grip().name());
+    if (permits > 0) {
+      out.number("permits", permits)
+          .text("token", details.token().toString())
+          .text("grip", details.grip().name());
     }
     ValuePreview.write(out, lock, details.value(), ValuePreview.SHORT);
   }

@@ -106,8 +106,11 @@ async function poll() {
 
 function navigate() {
   clearTimeout(searchTimer);
+  const before = route;
   route = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   if (!VIEWS.has(route.view)) route.view = 'problems';
+  // A search or the next page of rows keeps the table, so that the page does not jump.
+  if (route.view !== before?.view || route.name !== before.name) show([]);
   for (const tab of document.querySelectorAll('nav a')) {
     tab.setAttribute('aria-current', tab.hash === href({view: route.view}) ? 'page' : 'false');
   }
@@ -117,7 +120,7 @@ function navigate() {
   Object.assign(byId('search'), {
     value: route.q ?? '',
     hidden: ['keys', 'jobs'].includes(route.view) && 'name' in route,
-    placeholder: route.name ? `Search owners${route.view === 'groups' ? '' : ' and hosts'}` : `Search ${route.view === 'config' ? 'instances' : route.view}`,
+    placeholder: route.name ? 'Search owners and hosts' : `Search ${route.view === 'config' ? 'instances' : route.view}`,
   });
   freshness('warn', 'Loading');
   poll();

@@ -9,6 +9,8 @@ function rollout(staged) {
     staged.withdrawn
       ? notice('warn', `The change staged at revision ${staged.revision} was withdrawn because ${staged.withdrawn}.`)
       : notice('', `Revision ${staged.revision} is staged for ${audience}, and seen by ${count(staged.seenBy)}.`),
+    staged.hidden.length > 0 && notice('warn',
+      `The staged change hides a newer change of ${staged.hidden.join(', ')} from its instances.`),
     table(staged.changes, {
       'Staged key': change => change.key,
       'Staged value': change => change.value ? value(change.value) : badge('bad', 'deleted'),

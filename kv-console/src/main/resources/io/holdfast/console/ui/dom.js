@@ -42,6 +42,9 @@ export const count = number => number.toLocaleString('en-US', {maximumFractionDi
 export const heading = (route, parent) =>
   h('h1', {}, link({view: route.view, bucket: route.bucket}, parent), muted(' / '), route.name);
 
+/** Hides the padding of a fencing token. The tooltip has the whole token. */
+export const token = text => text && h('code', {class: 'token', title: text}, text.replace(/(^|\.)0+(?=\d)/g, '$1'));
+
 export function size(bytes) {
   const unit = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${+(bytes / 1024 ** unit).toFixed(1)} ${['B', 'KiB', 'MiB', 'GiB'][unit]}`;

@@ -1,14 +1,14 @@
 // The lock and election pages. An election is a mutex whose holder is the leader.
-import {age, badge, count, h, heading, link, muted, notice, paged, value} from './dom.js';
+import {age, badge, count, h, heading, link, muted, notice, paged, token, value} from './dom.js';
 
 const GRIPS = {RESTING: 'released; minimum hold time', FOREIGN: 'not written by a lock client'};
 
-const token = party => party?.token && h('code', {class: 'token'}, party.token);
 const lockLink = (route, {name, kind}) => link({view: route.view, bucket: route.bucket, name, kind}, name);
 const who = party => [
   party.owner,
   party.host && muted(` on ${party.host}`),
   party.mode && [' ', badge('', party.mode)],
+  party.permits > 1 && [' ', badge('', `${count(party.permits)} permits`)],
   GRIPS[party.grip] && [' ', badge('warn', GRIPS[party.grip])],
 ];
 
@@ -27,7 +27,7 @@ function queue(route, page, title, holder, tokenName) {
     Position: party => party.place === 0 ? badge('good', holder) : count(party.place),
     Owner: who,
     For: party => age(party.since, page.now),
-    [tokenName]: token,
+    [tokenName]: party => token(party.token),
     Value: party => value(party.value),
   })];
 }
@@ -43,7 +43,7 @@ export async function locks(route, load) {
       Lock: lock => [lockLink(route, lock), lock.kind !== 'mutex' && [' ', badge('', lock.kind)]],
       Holder: lock => lock.holder ? [who(lock.holder), lock.holders > 1 && ` and ${count(lock.holders - 1)} more`] : muted('free'),
       'Held for': lock => lock.holder && age(lock.holder.since, page.now),
-      'Fencing token': lock => token(lock.holder),
+      'Fencing token': lock => token(lock.holder?.token),
       Waiters: lock => count(lock.waiters),
     }),
   ];
@@ -57,7 +57,7 @@ export async function elections(route, load) {
     Leader: ({holder}) => holder ? who(holder) : badge('warn', 'none'),
     'Leading for': ({holder}) => holder && age(holder.since, page.now),
     Value: ({holder}) => holder && value(holder.value),
-    Epoch: ({holder}) => token(holder),
+    Epoch: ({holder}) => token(holder?.token),
     Standbys: election => count(election.waiters),
   });
 }

@@ -1,5 +1,5 @@
 // The partitions of all buckets, and their owners.
-import {badge, count, h, muted, paged} from './dom.js';
+import {badge, count, h, muted, paged, token} from './dom.js';
 
 const STATES = {
   owned: ['good', 'owned'],
@@ -10,6 +10,9 @@ const STATES = {
 };
 
 const state = id => badge(...STATES[id] ?? ['bad', id]);
+const isElsewhere = row => Boolean(row.assignee) && row.assignee !== row.member;
+// A random ID is long, and its beginning tells the workers of one process apart.
+const worker = (owner, id) => [owner, ' ', h('span', {class: 'muted id', title: id}, id.replace(/^([0-9a-f]{8})[0-9a-f]{8,}$/, '$1…'))];
 const summary = (title, counts, label, omitted) => h('section', {class: 'card'}, h('h2', {}, title),
   h('p', {class: 'counts'},
     counts.map(each => h('span', {}, label(each.name), ` ${count(each.partitions)}`)),
@@ -24,9 +27,9 @@ export async function partitions(route, load) {
     paged(route, page, 'No partition is assigned.', {
       Partition: row => [h('span', {}, row.name), !route.bucket && muted(` in ${row.bucket}`)],
       State: row => [state(row.problem ?? row.state), row.reason && h('div', {}, muted(row.reason))],
-      Owner: row => row.member && [row.owner, muted(` ${row.member}`)],
-      'Assigned to': row => row.assignee !== row.member && [row.assigneeOwner, muted(` ${row.assignee}`)],
-      Token: row => row.token && h('code', {class: 'token'}, row.token),
+      Owner: row => row.member && worker(row.owner, row.member),
+      ...page.rows.some(isElsewhere) && {'Assigned to': row => isElsewhere(row) && worker(row.assigneeOwner, row.assignee)},
+      Token: row => token(row.token),
     }),
   ];
 }

@@ -176,6 +176,21 @@ class ConsoleTest {
   }
 
   @Test
+  void shouldCountAHoldOfSeveralPermitsOnce() throws Exception {
+    try (var locks = Locks.on(node.store())) {
+      var first = locks.semaphore("exports", 5).acquire(2, TIMEOUT);
+      var second = locks.semaphore("exports", 5).acquire(3, TIMEOUT);
+
+      assertEquals(2, rows("locks?bucket=locks").get(0).get("holders"));
+      assertEquals(
+          List.of(first.token() + " 2", second.token() + " 3"),
+          rows("lock?bucket=locks&kind=semaphore&name=exports").stream()
+              .map(row -> row.get("token") + " " + row.get("permits"))
+              .toList());
+    }
+  }
+
+  @Test
   void shouldShowProblemsAndJobsOnlyFromReadableBuckets() throws Exception {
     node.store().bucket("other").put("job.hidden.ticks", "2026-01-01T00:00:00Z");
     for (String view : List.of("/ui/api/problems", "/ui/api/jobs")) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
+import io.holdfast.locks.internal.protocol.HostLabel;
 import io.holdfast.node.HoldfastNode;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class GroupsViewTest {
+  private static final String HOST = " on " + HostLabel.HERE;
+
   @Test
   void shouldListAndSearchGroupsAndTheirMembers() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).http(0).start();
@@ -24,8 +27,14 @@ class GroupsViewTest {
 
       assertEquals(
           List.of(
-              Map.of("name", "batch", "members", 1, "owners", List.of("web-2")),
-              Map.of("name", "eu.web", "members", 2, "owners", List.of("web-1", "web-2"))),
+              Map.of("name", "batch", "members", 1, "owners", List.of("web-2" + HOST)),
+              Map.of(
+                  "name",
+                  "eu.web",
+                  "members",
+                  2,
+                  "owners",
+                  List.of("web-1" + HOST, "web-2" + HOST))),
           rows(node, "groups?bucket=leases"));
       assertEquals(1, rows(node, "groups?bucket=leases&q=web-1").size());
 

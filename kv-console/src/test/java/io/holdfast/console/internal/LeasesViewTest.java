@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
+import io.holdfast.locks.internal.protocol.HostLabel;
 import io.holdfast.node.HoldfastNode;
 import java.net.URI;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class LeasesViewTest {
       assertEquals(1, page.get("total"));
       var row = (Map<?, ?>) ((List<?>) page.get("rows")).get(0);
       assertEquals(lease.ref().key(), row.get("key"));
-      assertEquals("billing", row.get("owner"));
+      assertEquals("billing on " + HostLabel.HERE, row.get("owner"));
       assertEquals(List.of("k0", "k1", "k2", "k3", "k4"), row.get("keys"));
       assertEquals(7, row.get("keyCount"));
       assertTrue((int) row.get("remaining") > 3_000_000, row::toString);

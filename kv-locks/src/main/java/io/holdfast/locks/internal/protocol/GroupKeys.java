@@ -57,8 +57,7 @@ public record GroupKeys(String name, String prefix) {
 
   /** Returns the options with which a member's key is written. */
   public static WriteOptions options(LeaseRef lease, String owner) {
-    var headers = Headers.of(LeaseRecord.OWNER, LockKeys.encode(owner));
-    return WriteOptions.DEFAULT.ownedBy(lease).headers(headers);
+    return WriteOptions.DEFAULT.ownedBy(lease).headers(LockRecord.ownerHeaders(owner));
   }
 
   /**

@@ -62,7 +62,7 @@ public record LeaseRecord(
 
   @Override
   public WriteOptions options(long number, long created) {
-    var headers = Headers.of(OWNER, LockKeys.encode(owner), RENEWAL, Long.toString(number));
+    var headers = LockRecord.ownerHeaders(owner).plus(RENEWAL, Long.toString(number));
     return WriteOptions.DEFAULT
         .ttl(ttl)
         .headers(withApplication(purpose.addTo(headers), application));

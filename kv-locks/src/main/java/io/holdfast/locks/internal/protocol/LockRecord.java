@@ -123,9 +123,13 @@ public record LockRecord(
 
   /** Returns the operation that notifies this holder of its eviction. */
   public Operation.Delete notice(String evictor) {
-    var headers =
-        Headers.of(OWNER, LockKeys.encode(evictor), HOST, LockKeys.encode(HostLabel.HERE));
+    var headers = ownerHeaders(evictor);
     return new Operation.Delete(LockKeys.eviction(lease, attempt), headers, MarkerTimes.SETTLING);
+  }
+
+  /** Returns the headers that {@link #label} reads. */
+  static Headers ownerHeaders(String owner) {
+    return Headers.of(OWNER, LockKeys.encode(owner), HOST, LockKeys.encode(HostLabel.HERE));
   }
 
   /** Returns the owner and host of an entry for display, or an empty string. */

@@ -11,11 +11,12 @@ import java.util.List;
 /**
  * A lease as the store records it, for operators.
  *
+ * @param label the owner, and its host if the client is of 0.6.0 or later
  * @param renewed the store's time of the last renewal
  * @param keys the attached keys, sorted
  */
 public record StoredLease(
-    String key, String owner, Duration ttl, Instant renewed, List<String> keys) {
+    String key, String owner, String label, Duration ttl, Instant renewed, List<String> keys) {
 
   /** Finds the leases among all live entries of a bucket, sorted by owner and key. */
   public static List<StoredLease> in(List<Entry> entries) {
@@ -34,6 +35,7 @@ public record StoredLease(
                 new StoredLease(
                     entry.key(),
                     LeaseRecord.ownerOf(entry),
+                    LockRecord.label(entry),
                     Duration.ofNanos(entry.ttl().nanos()),
                     entry.created(),
                     attached.getOrDefault(entry.key(), List.of()).stream().sorted().toList()))

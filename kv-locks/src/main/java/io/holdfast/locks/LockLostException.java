@@ -54,14 +54,24 @@ public final class LockLostException extends HoldfastException {
    * @param outcome what became of the work
    */
   public LockLostException(String lock, FencingToken token, HoldState state, Outcome outcome) {
-    super(
-        "lock '"
-            + lock
-            + "' with token "
-            + token
-            + " is not held: "
-            + describe(state)
-            + describe(outcome));
+    this(lock, token, state, outcome, describe(outcome));
+  }
+
+  /**
+   * Creates the exception with advice for the caller.
+   *
+   * @param lock the lock name
+   * @param token the token of the hold that ended
+   * @param state the state in which the hold was found
+   * @param remedy what to do; it ends the message
+   */
+  public LockLostException(String lock, FencingToken token, HoldState state, String remedy) {
+    this(lock, token, state, Outcome.UNKNOWN, "; " + remedy);
+  }
+
+  private LockLostException(
+      String lock, FencingToken token, HoldState state, Outcome outcome, String suffix) {
+    super("lock '" + lock + "' with token " + token + " is not held: " + describe(state) + suffix);
     this.outcome = outcome;
     this.lock = lock;
     this.token = token;

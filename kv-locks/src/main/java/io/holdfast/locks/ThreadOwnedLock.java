@@ -13,11 +13,10 @@ import java.util.concurrent.locks.Lock;
  * in-process lock, this lock can be lost; see {@link #unlock}. Pass {@link #currentToken} to the
  * protected resource.
  *
- * <p>After a loss, the thread's next attempt to lock throws {@link LockLostException}, because the
- * enclosing code is no longer protected. It does not throw if the thread has unlocked, or has
- * called {@link #isHeldByCurrentThread}, {@link #getHoldCount} or {@link #isLocked} since the loss.
- * A missed unlock therefore costs at most one failed call. Of the lost holds that a thread never
- * unlocks, only the 16 newest are sure to be remembered.
+ * <p>After a loss, every attempt of the thread to lock throws {@link LockLostException}, because
+ * the enclosing code is no longer protected. That ends when the thread has unlocked, or has called
+ * {@link #isHeldByCurrentThread}, {@link #getHoldCount} or {@link #isLocked} since the loss. Of the
+ * lost holds that a thread never unlocks, only the 16 newest are sure to be remembered.
  */
 public interface ThreadOwnedLock extends Lock {
   /**

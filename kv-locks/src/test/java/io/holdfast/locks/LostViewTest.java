@@ -93,16 +93,33 @@ class LostViewTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldFailOnlyOneCallAfterAnUnlockWasSkippedWithoutACheck(View view) {
+  void shouldRefuseEveryReentryUntilTheThreadUnlocks(View view) {
     var lock = lock(view, "a");
     lock.lock();
+    var token = lock.currentToken();
     overrun();
 
-    assertThrows(LockLostException.class, lock::tryLock);
+    for (int item = 0; item < 3; item++) {
+      var refused = assertThrows(LockLostException.class, lock::lock);
+      assertTrue(refused.getMessage().contains("until it has called unlock()"));
+      assertThrows(LockLostException.class, lock::tryLock);
+      assertEquals(token, lock.currentToken());
+    }
 
+    var lost = assertThrows(LockOwnershipException.class, lock::unlock);
+    assertInstanceOf(LossReason.TimeUp.class, lost.lossReason().orElseThrow());
     assertTrue(lock.tryLock());
     lock.unlock();
-    assertFalse(lock.isLocked());
+  }
+
+  @Test
+  void shouldRefuseEveryDowngradeOfALostWriteLock() {
+    var read = lock(View.READ, "a");
+    lock(View.WRITE, "a").lock();
+    overrun();
+
+    assertThrows(LockLostException.class, read::lock);
+    assertThrows(LockLostException.class, read::lock);
   }
 
   @ParameterizedTest

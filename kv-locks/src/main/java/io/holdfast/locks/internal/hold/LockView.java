@@ -106,10 +106,12 @@ public final class LockView implements ThreadOwnedLock {
   private @Nullable OwnHold active() {
     OwnHold own = current();
     if (own != null && !isHeld(own)) {
-      var lost = new LockLostException(name, own.held.token(), own.held.state());
-      // The thread may have skipped its unlock, so this must not fail for good.
-      disown(own);
-      throw lost;
+      // A new hold would give the enclosing code a new token for the data that it read before.
+      throw new LockLostException(
+          name,
+          own.held.token(),
+          own.held.state(),
+          "this thread cannot lock it again until it has called unlock() or isHeldByCurrentThread()");
     }
     return own;
   }

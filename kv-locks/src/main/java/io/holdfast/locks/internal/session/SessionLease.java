@@ -396,6 +396,14 @@ public final class SessionLease {
     }
     if (first) {
       session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
+      logEnd(reason);
+    }
+  }
+
+  private void logEnd(LossReason reason) {
+    if (reason instanceof LossReason.UnreachablePastDeadline && !renewal().isAutomatic()) {
+      log.debug("Lease {} has expired, because it was not kept alive", record.key());
+    } else {
       // Each lost hold logs its own warning.
       log.atLevel(reason instanceof LossReason.Closed ? Level.DEBUG : Level.INFO)
           .log("Lease {} ended: {}", record.key(), reason.describe());

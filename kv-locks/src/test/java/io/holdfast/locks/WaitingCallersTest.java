@@ -7,20 +7,26 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +35,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Generates calls that time out, are cancelled or interrupted, or wait indefinitely, while clients
- * close. Whenever the calls stop, each must end, and nothing of them may remain.
+ * close. Whenever the calls stop, each must end, and nothing of them may remain. Patient callers
+ * must keep their turn while others overload the lock.
  */
 @Tag("G30")
 @Tag("extended")
@@ -97,9 +104,19 @@ class WaitingCallersTest {
   @ParameterizedTest
   @EnumSource
   void shouldEndEveryCallAndLeaveNothingBehind(Kind kind) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    forEachSeed(kind, SEEDS, Run::play);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MUTEX", "SEMAPHORE", "READ_WRITE"})
+  void shouldServePatientCallersInTurnWhileOthersOverloadTheLock(Kind kind) {
+    forEachSeed(kind, SEEDS / 5, Run::playOverload);
+  }
+
+  private static void forEachSeed(Kind kind, int seeds, Consumer<Run> play) {
+    for (int seed = 1; seed <= seeds; seed++) {
       try {
-        new Run(kind, seed).play();
+        play.accept(new Run(kind, seed));
       } catch (AssertionError e) {
         throw new AssertionError(kind + ", seed " + seed + ": " + e.getMessage(), e);
       }
@@ -114,6 +131,8 @@ class WaitingCallersTest {
     private final List<Client> clients = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
     private int unfinished;
+    private int grants;
+    private FencingToken lastToken;
 
     Run(Kind kind, int seed) {
       this.kind = kind;
@@ -133,6 +152,31 @@ class WaitingCallersTest {
       clients.forEach(Client::close);
       world.time.advance(ofSeconds(1));
       clients.forEach(client -> assertEquals(0, client.timers.size(), "timers after close"));
+    }
+
+    /** The first client never gives up. The others mostly do, by timeout or by cancelling. */
+    void playOverload() {
+      for (int i = random.nextInt(2, 4); i > 0; i--) {
+        clients.add(new Client());
+      }
+      Duration hold = roundTrip.multipliedBy(5);
+      Duration turn = hold.plus(roundTrip).dividedBy(kind == Kind.SEMAPHORE ? 3 : 1);
+      Duration wait = turn.multipliedBy(20);
+      boolean cancels = random.nextBoolean();
+      int turns = 100;
+      for (int i = 0; i < 5 * turns; i++) {
+        boolean patient = random.nextInt(25) == 0;
+        Client client = pick(clients.subList(patient ? 0 : 1, clients.size()));
+        if (patient) {
+          client.callPatiently(hold, client == clients.get(0));
+        } else {
+          var call = client.call(kind.ways().get(0), wait.multipliedBy(cancels ? 10 : 1), hold);
+          world.time.schedule(cancels ? wait : FOREVER, () -> call.cancel(false));
+        }
+        world.time.advance(upTo(turn.multipliedBy(2).dividedBy(5)));
+      }
+      assertTrue(grants > 0.7 * turns, grants + " grants in " + turns + " turns");
+      checkQuiet();
     }
 
     /** Each phase has its own rates and mix, because one average mix reaches few extremes. */
@@ -192,6 +236,7 @@ class WaitingCallersTest {
       final Set<Object> timers = new HashSet<>();
       final Locks locks;
       private final Link link = new Link(world.store, world.time);
+      private final Map<Boolean, Deque<Duration>> patient = new HashMap<>();
       private int taken;
       private boolean closed;
 
@@ -220,6 +265,46 @@ class WaitingCallersTest {
         return call;
       }
 
+      /**
+       * Makes a call that must get its own value, after the client's earlier calls like it.
+       *
+       * @param ownTicket whether no caller of this client gives up, so that none shares a ticket
+       */
+      void callPatiently(Duration hold, boolean ownTicket) {
+        boolean withValue = kind == Kind.MUTEX && random.nextInt(3) == 0;
+        // Calls that are closer together race for their tickets.
+        Duration race = roundTrip.multipliedBy(4);
+        Duration began = world.time.elapsed();
+        var earlier = patient.computeIfAbsent(withValue, key -> new ArrayDeque<>());
+        earlier.add(began);
+        int[] lastTurn = {Integer.MAX_VALUE};
+        world.time.schedule(race, () -> lastTurn[0] = grants + unfinished);
+        var unused =
+            call(kind.ways().get(withValue ? 2 : 0), FOREVER, hold)
+                .thenAccept(
+                    held -> {
+                      check(earlier.element().plus(race).compareTo(began) >= 0, "out of order");
+                      earlier.remove(began);
+                      check(
+                          !ownTicket || grants <= lastTurn[0] + 1,
+                          "a patient caller lost its turn");
+                      if (kind == Kind.MUTEX) {
+                        checkValue(withValue);
+                      }
+                    });
+      }
+
+      private void checkValue(boolean expected) {
+        var unused =
+            locks
+                .holderAsync("a")
+                .thenAccept(
+                    holder ->
+                        check(
+                            holder.orElseThrow().value().isEmpty() != expected,
+                            "another caller's value"));
+      }
+
       private boolean isExpected(Throwable error) {
         return error instanceof CancellationException
             || error instanceof LockTimeoutException
@@ -228,6 +313,11 @@ class WaitingCallersTest {
       }
 
       private void use(Object held, int share, Duration time) {
+        grants++;
+        if (share == ROOM && held instanceof Hold one && !closed) {
+          check(lastToken == null || one.token().isAfter(lastToken), "a token did not grow");
+          lastToken = one.token();
+        }
         taken += share;
         int all = clients.stream().mapToInt(each -> each.closed ? 0 : each.taken).sum();
         check(all <= ROOM, "too many holders");

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.internal.DefaultLongTaskTimer;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,49 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldReportZeroBeforeAnyCampaign() {
+  void shouldLeaveNoMetersOfElectionsThatAreNoLongerUsed() {
+    var kept = get(election.campaignAsync(Bytes.utf8("m")));
+    int ofOne = electionMeters();
+
+    for (int i = 0; i < 100; i++) {
+      get(get(elections.election("batch-" + i).campaignAsync(Bytes.EMPTY)).resignAsync());
+      get(elections.election("read-" + i).leaderAsync());
+    }
+    assertEquals(5 * ofOne, electionMeters(), "the last four can still be scraped");
+
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(ofOne, electionMeters());
+    assertEquals(1, leading());
+
+    get(kept.resignAsync());
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(0, electionMeters());
+    get(election.campaignAsync(Bytes.utf8("m")));
+    assertEquals(1, campaigns("elected"));
+  }
+
+  @Test
+  void shouldKeepTheMetersOfAPausedCandidacyUntilItCloses() {
+    get(others.election("scheduler").campaignAsync(Bytes.utf8("o")));
+    var candidacy = election.runWhileLeader(Bytes.EMPTY, term -> {}, RunPolicy.DEFAULT);
+    get(candidacy.pauseAsync());
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(1, campaigns("withdrawn"));
+
+    get(candidacy.closeAsync());
+    get(candidacy.closeAsync());
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(0, electionMeters());
+  }
+
+  private int electionMeters() {
+    return Search.in(registry).tagKeys("election").meters().size();
+  }
+
+  @Test
+  void shouldReportZeroBeforeTheFirstCampaignEnds() {
+    var unused = election.campaignAsync(Bytes.utf8("m"));
+
     assertEquals(0, campaigns("elected"));
     assertEquals(0, campaigns("withdrawn"));
     assertEquals(0, leading());
@@ -159,6 +202,7 @@ class ElectionMetersTest {
 
   @Test
   void shouldRemoveItsGaugesOnClose() {
+    get(election.campaignAsync(Bytes.utf8("m")));
     // Closing waits in real time, so virtual time has to have made it unnecessary to wait.
     get(elections.drainAsync(Duration.ZERO));
     elections.close();

@@ -8,14 +8,10 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.locks.internal.protocol.LockKeys;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,22 +25,17 @@ public final class ElectionClient implements Elections {
   private final Locks locks;
   private final Duration closeTimeout;
   private final Candidacies candidacies;
-  private final Function<String, ElectionListener> listening;
-  private final Map<String, ElectionListener> listeners = new ConcurrentHashMap<>();
+  private final ElectionListener events;
 
   public ElectionClient(Locks locks, LocksOptions options) {
     this.locks = locks;
     this.closeTimeout = options.closeTimeout();
     this.candidacies = new Candidacies(options);
-    this.listening =
-        name ->
-            options.meters().isEmpty() ? ElectionListener.NONE : ElectionMeters.of(options, name);
+    this.events = options.meters().isEmpty() ? ElectionListener.NONE : UsedElections.of(options);
   }
 
   @Override
   public Election election(String name) {
-    var unused = LockKeys.token(name); // An invalid name must not register meters.
-    var events = listeners.computeIfAbsent(name, listening);
     return new MutexElection(locks, Role.leader(name), events, candidacies);
   }
 
@@ -69,6 +60,6 @@ public final class ElectionClient implements Elections {
           DurationText.display(closeTimeout));
     }
     locks.close();
-    listeners.values().forEach(ElectionListener::closed);
+    events.closed();
   }
 }

@@ -4,7 +4,8 @@ import io.holdfast.locks.MutexHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the events of one election for metrics. Must be thread-safe and must not block or throw.
+ * Receives the events of a client's elections for metrics. Must be thread-safe and must not block
+ * or throw.
  */
 interface ElectionListener {
   /** Ignores all events. */
@@ -25,7 +26,7 @@ interface ElectionListener {
   }
 
   /** Called when a campaign starts. */
-  default Campaign campaigning() {
+  default Campaign campaigning(String election) {
     return Campaign.NONE;
   }
 

@@ -9,7 +9,6 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.session.LossCounter;
 import io.micrometer.core.instrument.LongTaskTimer;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.Map;
 import java.util.Set;
@@ -20,11 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Registers and updates the meters of one election. Its name is a tag, because applications have
- * few elections. Thread-safe.
- */
-final class ElectionMeters implements ElectionListener {
+/** The meters of one election, whose name is their tag. Thread-safe. */
+final class ElectionMeters {
   /** The tag value of each state. Closed candidacies are not counted. */
   private static final Map<Class<? extends CandidacyState>, String> STATE_TAGS =
       Map.of(
@@ -57,18 +53,18 @@ final class ElectionMeters implements ElectionListener {
     }
   }
 
-  private final MeterSet meters;
+  final MeterSet meters;
   private final Clock clock;
   private final ListenerCall calls;
   private final Function<Outcome, Timer> campaigns;
   private final LossCounter lost;
   private final LongTaskTimer leading;
   private final AtomicLong epoch = new AtomicLong();
-  private final Set<TermLoop> candidacies = ConcurrentHashMap.newKeySet();
+  final Set<TermLoop> candidacies = ConcurrentHashMap.newKeySet();
 
-  ElectionMeters(MeterRegistry registry, Clock clock, String election) {
-    this.meters = new MeterSet(registry, "election", election);
-    this.clock = clock;
+  ElectionMeters(LocksOptions options, String election) {
+    this.meters = new MeterSet(options.meters().orElseThrow(), "election", election);
+    this.clock = options.scheduler().clock();
     this.calls = new ListenerCall("election '" + election + "'", clock);
     campaigns =
         MeterSet.each(
@@ -90,11 +86,6 @@ final class ElectionMeters implements ElectionListener {
     STATE_TAGS.forEach(this::countCandidacies);
   }
 
-  /** Creates the meters in the registry of {@code options}, which must have one. */
-  static ElectionListener of(LocksOptions options, String name) {
-    return new ElectionMeters(options.meters().orElseThrow(), options.scheduler().clock(), name);
-  }
-
   private void countCandidacies(Class<? extends CandidacyState> type, String tag) {
     meters.gauge(
         "holdfast.election.candidacies",
@@ -104,14 +95,16 @@ final class ElectionMeters implements ElectionListener {
         tag);
   }
 
-  @Override
-  public Campaign campaigning() {
+  /** Records a campaign, and runs {@code afterwards} when it and its term have ended. */
+  ElectionListener.Campaign campaigning(Runnable afterwards) {
     long began = clock.nanos();
     return (leadership, error) -> {
       // A failing registry must not cost a leadership that was already granted.
       calls.tell("the end of a campaign", () -> ended(Outcome.of(leadership, error), began));
-      if (leadership != null) {
-        calls.tell("its election", () -> leads(leadership));
+      if (leadership == null) {
+        afterwards.run();
+      } else {
+        calls.tell("its election", () -> leads(leadership, afterwards));
       }
     };
   }
@@ -120,32 +113,18 @@ final class ElectionMeters implements ElectionListener {
     campaigns.apply(ending).record(clock.nanos() - began, TimeUnit.NANOSECONDS);
   }
 
-  private void leads(MutexHandle leadership) {
+  private void leads(MutexHandle leadership, Runnable afterwards) {
     epoch.accumulateAndGet(leadership.token().revision(), Math::max);
     var term = leading.start();
     leadership.onState(
         now -> {
-          if (now instanceof HoldState.Released) {
-            term.stop();
-          } else if (now instanceof HoldState.Lost loss) {
-            term.stop();
+          if (now instanceof HoldState.Lost loss) {
             lost.count(loss.reason());
           }
+          if (now instanceof HoldState.Lost || now instanceof HoldState.Released) {
+            term.stop();
+            afterwards.run();
+          }
         });
-  }
-
-  @Override
-  public void candidacyStarted(TermLoop candidacy) {
-    candidacies.add(candidacy);
-  }
-
-  @Override
-  public void candidacyClosed(TermLoop candidacy) {
-    candidacies.remove(candidacy);
-  }
-
-  @Override
-  public void closed() {
-    meters.removeGauges();
   }
 }

@@ -85,7 +85,7 @@ final class MutexElection implements Election {
 
   private <T> CompletableFuture<T> elect(
       Bytes value, Function<MutexHandle, T> term, Consumer<Error> onError) {
-    var campaign = events.campaigning();
+    var campaign = events.campaigning(name());
     var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);
     var elected = new CompletableFuture<T>();
     var unused =
@@ -121,7 +121,7 @@ final class MutexElection implements Election {
 
   @Override
   public Optional<Leadership> campaign(Bytes value, Duration longest) throws InterruptedException {
-    var campaign = events.campaigning();
+    var campaign = events.campaigning(name());
     try {
       var granted = mutex.withValue(value).tryAcquire(longest);
       campaign.ended(granted.orElse(null), null);

@@ -16,6 +16,7 @@ import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Elections;
+import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
@@ -171,6 +172,23 @@ class StatusCommandTest {
       assertFalse(status.printed().contains("hunter2"));
       broken.set(false);
       await();
+    }
+  }
+
+  @Test
+  @Repairs(Kind.PARTITION_WORKER)
+  void shouldReportAWorkerThatKeepsRestarting() throws Exception {
+    try (var partitions = impatientPartitions()) {
+      var set = partitions.of("tenants", List.of("acme")).as("pod-0", LONG);
+      for (int life = 0; life < 4; life++) {
+        partitions.workers().forEach(PartitionWorker::close);
+        var worker = set.repeat((tenant, hold) -> false);
+        Eventually.until(LONG, "it runs", () -> !worker.owned().isEmpty());
+      }
+
+      var restarting = await("partition-worker");
+      assertTrue(restarting.toString().contains("pod-0 keeps restarting"), restarting.toString());
+      inspect(restarting, "tenants/acme  owned  pod-0");
     }
   }
 

@@ -21,8 +21,8 @@ public interface PartitionSet {
   /**
    * Returns a set whose tasks get another time to stop. A task that is still running that long
    * after the request is interrupted, and then again at the same interval. From the second
-   * interrupt on, its hold is no longer {@linkplain io.holdfast.locks.Hold#held held}. Defaults to
-   * the lease TTL.
+   * interrupt on, its hold is no longer {@linkplain io.holdfast.locks.Hold#held held}. A batch is
+   * not reported as late within this period. Defaults to the lease TTL.
    *
    * @param period the grace period; 1 ms to one day
    * @return the set
@@ -34,7 +34,8 @@ public interface PartitionSet {
 
   /**
    * Returns a set whose worker runs at most this many calls of a {@linkplain #repeat repeated task}
-   * at once. Partitions take turns. Defaults to 32.
+   * at once. Partitions take turns, and those whose last call failed get at most half. Defaults to
+   * 32.
    *
    * @param calls the limit; at least 1
    * @return the set

@@ -12,8 +12,8 @@ public interface PartitionTask {
    * its progress should be a {@link StoppableTask}.
    *
    * <p>A task that returns or throws without an interrupt runs again under the same hold, after a
-   * pause that grows from 1% of the lease TTL to the full TTL. A partition whose task keeps
-   * throwing is offered to another worker.
+   * pause that grows from 1% of the lease TTL to the full TTL. If all tasks of a worker keep
+   * throwing while those of another work, its partitions move.
    *
    * @param partition the partition's name
    * @param hold the ownership; fence writes with its {@linkplain Hold#token token}

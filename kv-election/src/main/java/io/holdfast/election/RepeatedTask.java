@@ -8,7 +8,8 @@ public interface RepeatedTask {
   /**
    * Does one batch of work. The calls for one partition never overlap, but may use different
    * threads. After an exception, the next call follows a pause that grows from 1% of the lease TTL
-   * to the full TTL. A partition whose calls keep failing is offered to another worker.
+   * to the full TTL. If all calls of a worker keep failing while those of another succeed, its
+   * partitions move.
    *
    * @param partition the partition's name
    * @param hold the ownership; fence writes with its {@linkplain Hold#token token}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.election.Elections;
+import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
@@ -16,6 +17,7 @@ import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spread, added, removed and limited jobs, on virtual time. */
+/** Tests spreading, adding, removing and limiting jobs, in virtual time. */
 @Tag("G45")
 class SpreadJobsTest {
   private static final Duration PERIOD = Duration.ofSeconds(10);
@@ -46,6 +49,7 @@ class SpreadJobsTest {
   private final List<String> faults = new ArrayList<>();
   private Duration length = Duration.ofSeconds(7);
   private int mostActive;
+  private Predicate<Run> fails = run -> false;
 
   @AfterEach
   void checkThatNoRunOverlappedOrRepeated() {
@@ -82,6 +86,9 @@ class SpreadJobsTest {
               runs.computeIfAbsent(name, job -> new ArrayList<>()).add(run);
               var work = TimedWork.start(scheduler, length, run, done -> {});
               var unused = work.ended().whenComplete((done, error) -> active.remove(name));
+              if (fails.test(run)) {
+                work.ended().toCompletableFuture().completeExceptionally(new IOException("down"));
+              }
               return work;
             })
         .rerunning();
@@ -128,6 +135,42 @@ class SpreadJobsTest {
                 Collectors.groupingBy(job -> job.leader().substring(0, 1), Collectors.counting())));
     assertTrue(
         reports.stream().allMatch(job -> job.running() && job.state() == JobReport.State.OK));
+  }
+
+  private List<String> troubledWorkers() {
+    var bucket = get(world.client("operator").store().bucketAsync(Jobs.BUCKET));
+    var entries = get(bucket.entriesAsync(PartitionReport.NOTES)).items();
+    return PartitionReport.of(Jobs.BUCKET, entries, world.time().clock().wallTime()).stream()
+        .flatMap(set -> set.troubledWorkers().stream())
+        .toList();
+  }
+
+  @Test
+  void shouldTakeTheJobsFromAProcessOnWhichAllFailAndTryItAgainLater() {
+    fails = run -> run.by().equals("broken");
+    List.of("a", "broken").forEach(name -> start(name, SPREAD, 6));
+
+    pass(PERIOD.multipliedBy(7));
+    assertEquals(Map.of("a", 6L), shares());
+    assertTrue(troubledWorkers().get(0).contains("(broken) sits out"));
+
+    fails = run -> false;
+    pass(PERIOD.multipliedBy(7));
+    assertEquals(Map.of("a", 3L, "broken", 3L), shares());
+    assertEquals(List.of(), troubledWorkers());
+  }
+
+  @Test
+  void shouldMoveNoJobInAnOutageOfAllProcesses() {
+    List.of("a", "b").forEach(name -> start(name, SPREAD, 6));
+    pass(PERIOD.multipliedBy(3));
+
+    fails = run -> true;
+    pass(PERIOD.multipliedBy(9));
+    fails = run -> false;
+    pass(PERIOD.multipliedBy(4));
+
+    runs.forEach((job, all) -> assertEquals(1, all.stream().map(Run::token).distinct().count()));
   }
 
   @Test

@@ -1,18 +1,23 @@
 package io.holdfast.election.simulation;
 
+import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
+import io.holdfast.election.internal.partition.BlockingCalls;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.election.internal.partition.Planted;
 import io.holdfast.election.internal.partition.VirtualWorker;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,15 +26,18 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * One schedule with default settings: beside healthy workers, others crash in loops, always throw,
- * never stop a task, hang or have other lists, and some partitions fail everywhere. At every step,
- * a partition that a healthy worker lists must have run, or have been reported, within a minute.
- * Once the bad workers are gone, exactly the partitions that fail everywhere must be reported.
+ * Runs healthy workers together with others that crash in loops, fail quickly or slowly, never stop
+ * a task, hang or have other lists. Calls take time, and some partitions fail everywhere. The bad
+ * workers are then removed, and finally the calls of all workers fail for a while.
  */
 final class BadDeploymentSimulation {
   private static final Duration STEP = Duration.ofSeconds(2);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
+  /** A minute without success, on each of two owners in turn. */
+  private static final Duration UNREPORTED = MINUTE.multipliedBy(2);
+
+  private final BlockingCalls calls;
   private final SimulatedWorld world;
   private final SplittableRandom random;
   private final KeyValueStore operator;
@@ -41,19 +49,29 @@ final class BadDeploymentSimulation {
   private final Map<String, Duration> named = new HashMap<>();
   private final Map<String, FencingToken> tokens = new HashMap<>();
   private final List<String> violations = new ArrayList<>();
+  private final List<PartitionWorker> healthy = new ArrayList<>();
+
+  /** Since when each worker that always fails has had partitions while another one succeeded. */
+  private final Map<PartitionWorker, Duration> broken = new LinkedHashMap<>();
+
+  private Duration lastSuccess = Duration.ZERO;
+  private boolean outage;
   private boolean repaired;
   private int processes;
   private long terms;
   private long losses;
 
-  private BadDeploymentSimulation(SimulatedWorld world) {
+  private BadDeploymentSimulation(SimulatedWorld world, BlockingCalls calls) {
+    this.calls = calls;
     this.world = world;
     this.random = world.randomForScript();
     this.operator = world.client("operator").store();
   }
 
   static ElectionSimulation.Report run(SimulatedWorld world) {
-    return new BadDeploymentSimulation(world).run();
+    try (var calls = new BlockingCalls()) {
+      return new BadDeploymentSimulation(world, calls).run();
+    }
   }
 
   private ElectionSimulation.Report run() {
@@ -65,7 +83,7 @@ final class BadDeploymentSimulation {
       deployBadWorker();
     }
     for (int i = random.nextInt(1, 4); i > 0; i--) {
-      start(partitions, poisoned::contains);
+      healthy.add(new TaskProcess(partitions, poisoned::contains, Duration.ZERO).worker);
     }
     for (int i = 0; i < 3; i++) {
       check(upTo(MINUTE));
@@ -75,27 +93,57 @@ final class BadDeploymentSimulation {
     repaired = true;
     bad.forEach(process -> process.scheduler().kill());
     check(MINUTE.multipliedBy(2));
+    checkRepair();
+    if (poisoned.isEmpty()) {
+      checkOutage();
+    }
+    return new ElectionSimulation.Report(
+        List.copyOf(violations), terms, losses, world.trace().lines());
+  }
+
+  private void checkRepair() {
     for (String partition : partitions) {
       boolean fails = poisoned.contains(partition);
-      if (isRecent(named, partition) != fails || isRecent(ran, partition) == fails) {
+      if (isWithin(MINUTE, named, partition) != fails
+          || isWithin(MINUTE, ran, partition) == fails) {
         violation(partition + " is in the wrong condition after the repair");
       }
     }
-    return new ElectionSimulation.Report(violations, terms, losses, world.trace().lines());
+  }
+
+  private void checkOutage() {
+    var sizes = healthy.stream().mapToInt(worker -> worker.owned().size()).summaryStatistics();
+    if (sizes.getMax() - sizes.getMin() > 1) {
+      violation("the shares are uneven after the repair: " + sizes);
+    }
+    long before = terms;
+    outage = true;
+    check(upTo(MINUTE.plusSeconds(30)));
+    outage = false;
+    check(MINUTE.dividedBy(2));
+    if (terms != before) {
+      violation("an outage of all workers has moved partitions");
+    }
   }
 
   private void deployBadWorker() {
     Set<String> list = random.nextBoolean() ? partitions : some(0.6);
-    int harm = random.nextInt(5);
+    int harm = random.nextInt(6);
     world.trace().add("CHECKER", () -> "HARM " + harm + " with " + list);
     switch (harm) {
       case 0 ->
-          crashInALoop(list, upTo(Duration.ofSeconds(8)), STEP.plus(upTo(STEP.multipliedBy(5))));
-      case 1 -> bad.add(start(list, partition -> true));
-      case 2 -> bad.add(start(list, some(0.5)::contains));
+          crashInALoop(list, upTo(Duration.ofSeconds(25)), STEP.plus(upTo(STEP.multipliedBy(5))));
+      case 1 -> {
+        var process = new TaskProcess(list, partition -> true, Duration.ZERO);
+        bad.add(process.client);
+        broken.put(process.worker, world.time().elapsed());
+      }
+      case 2 -> bad.add(new TaskProcess(list, some(0.5)::contains, Duration.ZERO).client);
       case 3 -> startUnstoppable(list);
+      case 4 ->
+          bad.add(new TaskProcess(list, some(0.7)::contains, upTo(MINUTE.multipliedBy(3))).client);
       default -> {
-        var process = start(list, poisoned::contains);
+        var process = new TaskProcess(list, poisoned::contains, Duration.ZERO).client;
         bad.add(process);
         world.time().schedule(upTo(MINUTE.dividedBy(2)), process.scheduler()::pause);
         world.time().schedule(MINUTE.dividedBy(2).plus(upTo(MINUTE)), process.scheduler()::resume);
@@ -105,26 +153,60 @@ final class BadDeploymentSimulation {
 
   private void crashInALoop(Set<String> list, Duration life, Duration pause) {
     if (!repaired) {
-      world.time().schedule(life, start(list, poisoned::contains).scheduler()::kill);
+      var process = new TaskProcess(list, poisoned::contains, Duration.ZERO).client;
+      world.time().schedule(life, process.scheduler()::kill);
       world.time().schedule(life.plus(pause), () -> crashInALoop(list, life, pause));
     }
   }
 
-  private SimulatedClient start(Set<String> list, Predicate<String> fails) {
-    var process = world.client("w" + processes++);
-    Partitions.on(process.store(), options(process))
-        .of(VirtualWorker.SET, list)
-        .repeat(
-            STEP,
-            (partition, hold) -> {
-              called(partition, hold);
-              if (fails.test(partition)) {
-                throw new Planted();
-              }
-              ran.put(partition, world.time().elapsed());
-              return false;
-            });
-    return process;
+  /** A worker that repeats a task, and checks its own calls. */
+  private final class TaskProcess {
+    final SimulatedClient client = world.client("w" + processes++);
+    final PartitionWorker worker;
+    private final int poolSize = 2 << random.nextInt(3);
+    private final Predicate<String> fails;
+    private final Duration timeout;
+    private final Set<FencingToken> failedTerms = new HashSet<>();
+    private int active;
+    private int retries;
+
+    TaskProcess(Set<String> list, Predicate<String> fails, Duration timeout) {
+      this.fails = fails;
+      this.timeout = timeout;
+      var options = LocksOptions.on(calls.on(client.scheduler())).random(random.split());
+      this.worker =
+          Partitions.on(client.store(), options)
+              .of(VirtualWorker.SET, list)
+              .maxConcurrentCalls(poolSize)
+              .repeat(STEP.multipliedBy(2), this::call);
+    }
+
+    private boolean call(String partition, Hold hold) throws InterruptedException, Planted {
+      called(partition, hold);
+      int retry = failedTerms.remove(hold.token()) ? 1 : 0;
+      active++;
+      retries += retry;
+      if (active > poolSize || retries > poolSize / 2) {
+        violation(active + " calls with " + retries + " retries run in a pool of " + poolSize);
+      }
+      boolean failing = outage || fails.test(partition);
+      try {
+        BlockingCalls.sleep(upTo(STEP.dividedBy(2)).plus(failing ? timeout : Duration.ZERO));
+      } finally {
+        active--;
+        retries -= retry;
+        if (hold.state() instanceof HoldState.Released) {
+          violation(partition + " was released during its call");
+        }
+      }
+      if (failing) {
+        failedTerms.add(hold.token());
+        throw new Planted();
+      }
+      ran.put(partition, world.time().elapsed());
+      lastSuccess = healthy.contains(worker) ? world.time().elapsed() : lastSuccess;
+      return false;
+    }
   }
 
   private void startUnstoppable(Set<String> list) {
@@ -166,9 +248,14 @@ final class BadDeploymentSimulation {
           .filter(row -> row.trouble() != null || row.state() == PartitionReport.State.UNOWNED)
           .forEach(row -> named.put(row.name(), now));
       for (String partition : partitions) {
-        if (!isRecent(ran, partition) && !isRecent(named, partition)) {
-          violation(partition + " has neither run nor been reported for a minute");
+        if (!isWithin(UNREPORTED, ran, partition) && !isWithin(UNREPORTED, named, partition)) {
+          violation(partition + " has neither run nor been reported");
         }
+      }
+      boolean excused = repaired || now.minus(lastSuccess).toSeconds() > 8;
+      broken.replaceAll((worker, since) -> excused || worker.owned().isEmpty() ? now : since);
+      if (broken.values().stream().anyMatch(since -> now.minus(since).toSeconds() > 90)) {
+        violation("a worker keeps its partitions although all its calls fail");
       }
     }
   }
@@ -185,9 +272,9 @@ final class BadDeploymentSimulation {
         Partitions.BUCKET, entries.join().items(), world.time().clock().wallTime());
   }
 
-  private boolean isRecent(Map<String, Duration> times, String partition) {
+  private boolean isWithin(Duration limit, Map<String, Duration> times, String partition) {
     Duration last = times.getOrDefault(partition, Duration.ZERO);
-    return world.time().elapsed().minus(last).compareTo(MINUTE) <= 0;
+    return world.time().elapsed().minus(last).compareTo(limit) <= 0;
   }
 
   private Set<String> some(double chance) {

@@ -3,12 +3,14 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.election.internal.partition.Trouble;
+import io.holdfast.schedule.internal.model.JobReport;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Finds the partitions of a set whose work does not run. */
+/** Finds the partitions of a set whose work does not run, and its troubled workers. */
 final class PartitionProblems {
   private static final int MAX_NAMED = 3;
 
@@ -44,7 +46,32 @@ final class PartitionProblems {
               some(troubled, set) + ", " + (troubled.size() == 1 ? "is " : "are ") + cause.id();
           problems.add(troubled(cause, set, summary + "; " + first.get(cause)));
         });
+    if (!set.troubledWorkers().isEmpty()) {
+      problems.add(workers(set));
+    }
     return problems;
+  }
+
+  private static Problem workers(PartitionReport set) {
+    List<String> all = set.troubledWorkers();
+    String summary =
+        all.stream()
+                .limit(MAX_NAMED)
+                .map(worker -> "worker " + Problems.message(worker))
+                .collect(Collectors.joining("; "))
+            + (all.size() > MAX_NAMED ? "; and %d more".formatted(all.size() - MAX_NAMED) : "");
+    String remedy = "Find the cause in the log of that process, which recovers by itself; list ";
+    if (set.partitions().isEmpty() && set.set().equals(JobReport.ELECTION)) {
+      return new Problem(
+          Kind.PARTITION_WORKER,
+          set.bucket(),
+          set.set(),
+          "Spread jobs: " + summary,
+          remedy + "the jobs",
+          "holdfast job ls --bucket=" + set.bucket(),
+          Map.of("view", "jobs", "bucket", set.bucket()));
+    }
+    return problem(Kind.PARTITION_WORKER, set, summary, remedy + "the owners");
   }
 
   private static Problem troubled(Trouble.Cause cause, PartitionReport set, String summary) {

@@ -55,6 +55,7 @@ public record Problem(
     STORE_NEARLY_FULL(false),
     LOCK_LONG_WAIT(false),
     LOCK_LONG_HOLD(false),
+    PARTITION_WORKER(false),
     PARTITION_STALLED(false),
     JOB_OVERRUNNING(false),
     JOB_MISSED(false),

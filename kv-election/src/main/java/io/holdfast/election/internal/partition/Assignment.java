@@ -26,26 +26,23 @@ final class Assignment {
    * @param known the partitions that it can work on
    * @param current its share so far, which may overlap with others
    * @param kept the partitions outside its share that it still runs
-   * @param extra the number of further partitions that count towards its share
    */
-  record Member(Set<String> known, Set<String> current, Set<String> kept, int extra) {}
+  record Member(Set<String> known, Set<String> current, Set<String> kept) {}
 
   private static final class Share {
     final String member;
     final Set<String> known;
-    final int extra;
 
     /** New partitions come last, because moving them again costs nothing. */
     final List<String> partitions = new ArrayList<>();
 
-    Share(String member, Set<String> known, int extra) {
+    Share(String member, Set<String> known) {
       this.member = member;
       this.known = known;
-      this.extra = extra;
     }
 
     int size() {
-      return partitions.size() + extra;
+      return partitions.size();
     }
 
     /** Takes those of the partitions that are free and that the member knows. */
@@ -85,7 +82,7 @@ final class Assignment {
     ordered.putAll(members);
     ordered.forEach(
         (id, member) -> {
-          var share = new Share(id, member.known, member.extra);
+          var share = new Share(id, member.known);
           share.take(member.current.stream().sorted(order), free);
           shares.add(share);
         });

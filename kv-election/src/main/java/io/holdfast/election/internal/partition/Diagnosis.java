@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class Diagnosis {
   private static final Duration LONG = Duration.ofSeconds(30);
 
+  private static final String STUCK = "its task on %s does not stop";
+
   private record Subject(String member, String partition) {}
 
   private final Instant longAgo;
@@ -46,21 +48,18 @@ final class Diagnosis {
    */
   @Nullable Trouble of(String partition, Owner owner, @Nullable String movingLock) {
     Note note = notes.get(new Subject(owner.member(), partition));
-    Notes.Kind kind = note == null ? null : note.kind();
-    // The ticket also exposes an owner that is closing or too old to write notes.
-    if (kind == Notes.Kind.OVERDUE || longAwaitedLocks.contains(movingLock)) {
-      return trouble(Cause.STUCK, "its task on %s does not stop", owner, "");
-    }
     if (note == null) {
-      return null;
+      // The ticket exposes an owner whose release writes no notes, or none while it closes.
+      return longAwaitedLocks.contains(movingLock) ? trouble(Cause.STUCK, STUCK, owner, "") : null;
     }
     return switch (note.kind()) {
+      case OVERDUE -> trouble(Cause.STUCK, STUCK, owner, "");
       case FAILED, RETRYING ->
           trouble(Cause.FAILING, "its task on %s keeps failing", owner, note.detail());
       case SLOW -> trouble(Cause.STALLED, "its call on %s has not returned", owner, "");
       case STARVED ->
           trouble(Cause.STALLED, "other calls on %s have long kept it from its turn", owner, "");
-      case OVERDUE, KEPT -> null;
+      default -> null;
     };
   }
 

@@ -5,17 +5,18 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker tells the planner and operators about partitions that are in trouble. Immutable.
- * See {@code docs/contributing/lock-protocol.md}.
+ * What a worker tells the planner and operators about its trouble. Immutable. See {@code
+ * docs/contributing/lock-protocol.md}.
  */
 public record Notes(String set, String member, List<Note> all) {
   /** The group whose members have the notes of all sets as their values. */
   static final String GROUP = "partitions/notes";
 
-  static final int MAX_DETAIL_LENGTH = 500;
+  private static final int MAX_DETAIL_LENGTH = 500;
 
   private static final String VERSION = "notes/1";
   private static final int MAX_DETAILED_BYTES = 64 << 10;
@@ -23,22 +24,36 @@ public record Notes(String set, String member, List<Note> all) {
 
   /** The kinds, most important first. Their names are stored. */
   public enum Kind {
+    /** The planner withholds partitions from the worker that the detail describes. */
+    SITTING_OUT,
+    /** The last call of each partition has failed. Further failures change the detail. */
+    ALL_FAILING,
+    /** No call of this worker has succeeded recently. */
+    NO_SUCCESS,
     /** The task ignores the request to stop. */
     OVERDUE,
-    /** The task has kept failing on this worker, which may no longer own the partition. */
+    /**
+     * As {@link #RETRYING}, but the worker may no longer own the partition. Only 0.5.0 writes it.
+     */
     FAILED,
-    /** A call has been running for a long time. */
+    /** A success is overdue, and a call is running. */
     SLOW,
-    /** A call has been waiting for a long time, because the others fill the pool. */
+    /** A success is overdue, because other calls fill the pool. */
     STARVED,
-    /** The last few calls have failed. */
+    /** The task keeps failing. */
     RETRYING,
+    /** The task has been asked to stop, and is within its grace period. */
+    STOPPING,
     /** The partition has left this worker's share, but no successor has queued for it. */
     KEPT
   }
 
-  /** A note on one partition. The detail may be empty. */
-  public record Note(Kind kind, String partition, String detail) {}
+  /** A note on one partition, or on a worker if the partition is empty. The detail may be empty. */
+  public record Note(Kind kind, String partition, String detail) {
+    public Note {
+      detail = detail.substring(0, Math.min(detail.length(), MAX_DETAIL_LENGTH));
+    }
+  }
 
   public Notes {
     all =
@@ -80,7 +95,7 @@ public record Notes(String set, String member, List<Note> all) {
     return new Notes(header[1], LockKeys.decode(header[2]), all);
   }
 
-  List<String> partitions(Kind kind) {
-    return all.stream().filter(note -> note.kind == kind).map(Note::partition).toList();
+  Stream<Note> of(Kind kind) {
+    return all.stream().filter(note -> note.kind == kind);
   }
 }

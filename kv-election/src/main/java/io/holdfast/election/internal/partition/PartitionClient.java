@@ -54,6 +54,7 @@ public final class PartitionClient implements Partitions {
   private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
   private final Map<String, WorkerListener> listeners = new ConcurrentHashMap<>();
   private volatile boolean closed;
+  private volatile boolean draining;
 
   /**
    * Creates a client.
@@ -169,17 +170,18 @@ public final class PartitionClient implements Partitions {
       throw new InvalidArgumentException(
           "drain timeout must be zero or more, got " + DurationText.of(timeout));
     }
+    draining = true;
     var unusedWorkers = closeWorkers(Worker::closeAsync);
     var unusedCandidacies = candidacies.closeAsync();
-    var left = leases.closeAsync();
+    // The leases close last, because the workers need them for their notes.
     return locks
         .drainAsync(timeout)
-        .thenCombine(
-            left,
-            (report, nothing) -> {
-              ended();
-              return report.isComplete();
-            });
+        .thenCompose(report -> leases.closeAsync().thenApply(nothing -> report.isComplete()))
+        .whenComplete((complete, error) -> ended());
+  }
+
+  boolean isDraining() {
+    return draining;
   }
 
   @Override

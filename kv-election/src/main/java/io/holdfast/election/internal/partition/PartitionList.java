@@ -15,10 +15,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param restartDelay how long the member's share is kept after it has left
  * @param reservedUntil when the share of a member that has left is given to others, or null
+ * @param started when the member's worker started, or the epoch if 0.5.0 or earlier wrote the list
+ * @param restarts in a share, how often in a row the member has restarted soon after a start
  */
 record PartitionList(
-    Set<String> partitions, Duration restartDelay, @Nullable Instant reservedUntil) {
-  static final PartitionList EMPTY = new PartitionList(Set.of(), Duration.ZERO, null);
+    Set<String> partitions,
+    Duration restartDelay,
+    @Nullable Instant reservedUntil,
+    Instant started,
+    int restarts) {
+  static final PartitionList EMPTY =
+      new PartitionList(Set.of(), Duration.ZERO, null, Instant.EPOCH, 0);
+
+  /** Starts that are closer together count as a restart loop. */
+  static final Duration SHORT_LIFE = Duration.ofMinutes(2);
 
   /** Bounds the escaped names, so that a list fits in one message. */
   static final int MAX_BYTES = 512 << 10;
@@ -30,14 +40,25 @@ record PartitionList(
 
   /** Returns this share, reserved for a member that leaves now. */
   PartitionList reservedFrom(Instant now) {
-    return new PartitionList(
-        partitions, restartDelay, now.truncatedTo(ChronoUnit.MILLIS).plus(restartDelay));
+    return with(partitions, now.truncatedTo(ChronoUnit.MILLIS).plus(restartDelay));
+  }
+
+  PartitionList with(Set<String> names, @Nullable Instant until) {
+    return new PartitionList(names, restartDelay, until, started, restarts);
+  }
+
+  /** Returns the next share of this member. The count is stored, because planners restart too. */
+  PartitionList share(Set<String> names, PartitionList previous) {
+    boolean soon = started.isBefore(previous.started.plus(SHORT_LIFE));
+    int count = previous.restarts + (started.equals(previous.started) ? 0 : 1);
+    return new PartitionList(names, restartDelay, null, started, soon ? count : 0);
   }
 
   Bytes write() {
     var text = new StringBuilder(VERSION);
     text.append(' ').append(restartDelay.toMillis());
-    text.append(' ').append(reservedUntil == null ? 0 : reservedUntil.toEpochMilli()).append('\n');
+    text.append(' ').append(reservedUntil == null ? 0 : reservedUntil.toEpochMilli());
+    text.append(' ').append(started.toEpochMilli()).append(' ').append(restarts).append('\n');
     new TreeSet<>(partitions).forEach(name -> text.append(LockKeys.encode(name)).append('\n'));
     return Gzip.write(text);
   }
@@ -59,7 +80,9 @@ record PartitionList(
               .map(LockKeys::decode)
               .collect(Collectors.toUnmodifiableSet()),
           Duration.ofMillis(delay),
-          until == 0 ? null : Instant.ofEpochMilli(until));
+          until == 0 ? null : Instant.ofEpochMilli(until),
+          Instant.ofEpochMilli(header.length < 5 ? 0 : Long.parseLong(header[3])),
+          header.length < 5 ? 0 : Integer.parseInt(header[4]));
     } catch (NumberFormatException foreign) {
       return null;
     }

@@ -22,9 +22,16 @@ import org.jspecify.annotations.Nullable;
  * The condition of a set, derived from its bucket alone, for operators. Immutable.
  *
  * @param hasWorker whether a worker is the set's planner
- * @param partitions the assigned or owned partitions, sorted by name
+ * @param partitions the assigned or owned partitions, sorted by name; none for spread jobs
+ * @param troubledWorkers a clause on each worker that sits out or keeps restarting; it contains
+ *     users' text, which may include secrets
  */
-public record PartitionReport(String bucket, String set, boolean hasWorker, List<Row> partitions) {
+public record PartitionReport(
+    String bucket,
+    String set,
+    boolean hasWorker,
+    List<Row> partitions,
+    List<String> troubledWorkers) {
   /** Matches the shares of all sets. */
   public static final String PLANS = PartitionKeys.PLAN_PREFIX + "*.*";
 
@@ -41,6 +48,8 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
 
   /** Allows for a hand-over. */
   private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private static final int NOTABLE_RESTARTS = 3;
 
   /** The condition of a partition. */
   public enum State {
@@ -73,44 +82,46 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
   /** Reports the sets among live entries that include those of {@link #FILTERS}, by name. */
   public static List<PartitionReport> of(String bucket, List<Entry> entries, Instant now) {
     var bySet = new TreeMap<String, List<Entry>>();
-    for (Entry entry : entries) {
-      String set =
-          entry.key().startsWith(PartitionKeys.PLAN_PREFIX) ? LockKeys.name(entry.key()) : "";
-      if (PartitionKeys.isName(set) && entry.key().startsWith(PartitionKeys.of(set).planPrefix())) {
-        bySet.computeIfAbsent(set, name -> new ArrayList<>()).add(entry);
-      }
-    }
-    if (bySet.isEmpty()) {
-      return List.of();
-    }
     var notes = new HashMap<String, List<Notes>>();
     String notesPrefix = GroupKeys.of(Notes.GROUP).prefix();
     for (Entry entry : entries) {
+      Notes read = entry.key().startsWith(notesPrefix) ? Notes.read(entry.value()) : null;
+      if (read != null) {
+        notes.computeIfAbsent(read.set(), set -> new ArrayList<>()).add(read);
+        bySet.putIfAbsent(read.set(), new ArrayList<>());
+      } else if (entry.key().startsWith(PartitionKeys.PLAN_PREFIX)) {
+        bySet.computeIfAbsent(LockKeys.name(entry.key()), set -> new ArrayList<>()).add(entry);
+      }
+    }
+    bySet.keySet().removeIf(set -> !PartitionKeys.isName(set));
+    for (Entry entry : bySet.isEmpty() ? List.<Entry>of() : entries) {
       if (LockKeys.isLock(entry.key()) || LockKeys.isTicket(entry.key())) {
         List<Entry> ofSet = bySet.get(LockKeys.name(entry.key()).split("/", 2)[0]);
         if (ofSet != null) {
           ofSet.add(entry);
         }
-      } else if (entry.key().startsWith(notesPrefix)) {
-        Notes read = Notes.read(entry.value());
-        if (read != null) {
-          notes.computeIfAbsent(read.set(), set -> new ArrayList<>()).add(read);
-        }
       }
     }
-    var reports = new ArrayList<PartitionReport>();
-    bySet.forEach(
-        (set, own) -> {
-          var keys = PartitionKeys.of(set);
-          var diagnosis = new Diagnosis(own, notes.getOrDefault(set, List.of()), now);
-          of(bucket, keys, own, diagnosis, now).ifPresent(reports::add);
-        });
-    return List.copyOf(reports);
+    return bySet.entrySet().stream()
+        .flatMap(
+            set ->
+                of(
+                    bucket,
+                    PartitionKeys.of(set.getKey()),
+                    set.getValue(),
+                    notes.getOrDefault(set.getKey(), List.of()),
+                    now)
+                    .stream())
+        .toList();
   }
 
-  /** Returns no report if none of the entries is a share. */
+  /** Returns no report if none of the entries is a share, and no worker sits out. */
   private static Optional<PartitionReport> of(
-      String bucket, PartitionKeys keys, List<Entry> entries, Diagnosis diagnosis, Instant now) {
+      String bucket, PartitionKeys keys, List<Entry> entries, List<Notes> notes, Instant now) {
+    var diagnosis = new Diagnosis(entries, notes, now);
+    var workers = new ArrayList<String>();
+    notes.forEach(
+        all -> all.of(Notes.Kind.SITTING_OUT).forEach(note -> workers.add(note.detail())));
     var owners = owners(keys, entries);
     var rows = new TreeMap<String, Row>();
     String planner = LockKeys.of(keys.set()).lock();
@@ -124,6 +135,10 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
       }
       hasShare = true;
       String member = keys.memberOf(plan.key());
+      if (share.restarts() >= NOTABLE_RESTARTS
+          && now.isBefore(share.started().plus(PartitionList.SHORT_LIFE))) {
+        workers.add("%s keeps restarting: %d times in a row".formatted(member, share.restarts()));
+      }
       State vacant = vacant(share, hasWorker && plan.created().plus(GRACE).isAfter(now), now);
       Trouble waiting = vacant == State.RESERVED && hasWorker ? diagnosis.of(member, share) : null;
       for (String name : share.partitions()) {
@@ -138,10 +153,10 @@ public record PartitionReport(String bucket, String set, boolean hasWorker, List
     owners.forEach(
         (name, owner) ->
             rows.computeIfAbsent(name, key -> owned(keys, name, "", owner, diagnosis)));
-    return hasShare
-        ? Optional.of(
-            new PartitionReport(bucket, keys.set(), hasWorker, List.copyOf(rows.values())))
-        : Optional.empty();
+    var report =
+        new PartitionReport(
+            bucket, keys.set(), hasWorker, List.copyOf(rows.values()), List.copyOf(workers));
+    return hasShare || !workers.isEmpty() ? Optional.of(report) : Optional.empty();
   }
 
   private static Row owned(

@@ -11,6 +11,7 @@ import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.hold.HeldLock;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,14 +27,9 @@ import org.slf4j.LoggerFactory;
 final class PartitionRun implements StoppableTask.Stop {
   private static final Logger log = LoggerFactory.getLogger(PartitionRun.class);
 
-  /** After this many units of patience, a call has stalled, and a long-running task works. */
-  private static final int LASTING = 3;
-
-  /** Fewer consecutive failures are not worth a write to the store. */
-  private static final int NOTABLE_FAILURES = 3;
-
   private final Tasks tasks;
   private final TaskForm form;
+  private final LocksOptions options;
   private final String partition;
   private final Leadership term;
   private final Hold hold;
@@ -42,14 +38,20 @@ final class PartitionRun implements StoppableTask.Stop {
   private final InterruptibleTask execution;
   private final CampaignBackoff backoff;
 
-  private boolean waiting;
   private boolean running;
+  private long callNanos;
 
-  /** When the call began to wait or to run. */
-  private long sinceNanos;
+  /** When the first call after the last success was due. */
+  private long dueNanos;
+
+  /** Whether a call of a repeated task has succeeded in this term. */
+  private boolean hasSucceeded;
 
   private int failures;
-  private long firstFailureNanos;
+
+  /** How long a long-running task must run to count as working. */
+  private long provenNanos;
+
   private String error = "";
   private @Nullable Runnable afterwards;
   private Scheduler.Cancellation timer = () -> {};
@@ -64,15 +66,18 @@ final class PartitionRun implements StoppableTask.Stop {
     this.scheduler = supervisor.scheduler();
     this.call = supervisor.guard(this::call);
     this.execution = new InterruptibleTask(scheduler, form.grace(), this::interruptAgain);
-    this.backoff = new CampaignBackoff(tasks.options);
+    this.options = tasks.client.options();
+    this.backoff = new CampaignBackoff(options);
+    this.dueNanos = nanos();
+    this.provenNanos = WorkerContext.longNanos(options);
+  }
+
+  private long nanos() {
+    return scheduler.clock().nanos();
   }
 
   void submit() {
-    synchronized (this) {
-      waiting = true;
-      sinceNanos = scheduler.clock().nanos();
-    }
-    tasks.pool.submit(call);
+    tasks.pool.submit(call, hasFailed());
   }
 
   private void call() {
@@ -100,18 +105,18 @@ final class PartitionRun implements StoppableTask.Stop {
       failed(failure);
       callAfter(backoff.end());
     } else if (form.idlePause() == null) {
-      works();
+      succeeded(Duration.ZERO);
       callAfter(backoff.end());
     } else {
-      works();
+      Duration pause = worked ? Duration.ZERO : form.idlePause();
+      succeeded(pause);
       backoff.reset();
-      callAfter(worked ? Duration.ZERO : form.idlePause());
+      callAfter(pause);
     }
   }
 
   private synchronized boolean enter() {
-    waiting = false;
-    sinceNanos = scheduler.clock().nanos();
+    callNanos = nanos();
     running = afterwards == null && execution.tryEnter();
     return running;
   }
@@ -142,40 +147,50 @@ final class PartitionRun implements StoppableTask.Stop {
     }
     tasks.events.taskFailed();
     log.error("The task of '{}' failed in epoch {}", hold.name(), term.epoch(), failure);
+    tasks.outcomes.failed(failure);
     count(failure.toString());
   }
 
   private synchronized void count(String text) {
-    error = text.substring(0, Math.min(text.length(), Notes.MAX_DETAIL_LENGTH));
-    if (failures++ == 0) {
-      firstFailureNanos = sinceNanos;
-      return;
-    }
-    long now = scheduler.clock().nanos();
-    if (now - firstFailureNanos >= tasks.patienceNanos) {
-      tasks.keepsFailing(partition, error, now);
-    }
+    long took = nanos() - callNanos;
+    boolean worked = form.idlePause() == null && took > WorkerContext.memoryNanos(options);
+    failures = worked ? 1 : failures + 1;
+    // The next run may only be waiting for the same timeout.
+    provenNanos = worked ? provenNanos : took + WorkerContext.patienceNanos(options);
+    error = text;
   }
 
-  private synchronized void works() {
+  private synchronized void succeeded(Duration pause) {
     failures = 0;
-    tasks.works(partition);
+    hasSucceeded = form.idlePause() != null;
+    dueNanos = nanos() + pause.toNanos();
+    tasks.outcomes.succeeded();
+  }
+
+  private boolean isProven() {
+    return form.idlePause() == null && running && nanos() - callNanos > provenNanos;
+  }
+
+  synchronized boolean hasFailed() {
+    return failures > 0 && !isProven();
   }
 
   /** Returns the present trouble, if any. Called once a second. */
-  synchronized Optional<Notes.Note> note(long now) {
+  synchronized Optional<Notes.Note> note() {
+    if (isProven()) {
+      tasks.outcomes.succeeded();
+    }
+    long limit = Math.max(WorkerContext.longNanos(options), form.grace().toNanos());
+    boolean late = form.idlePause() != null && nanos() - dueNanos > limit && !isDraining();
     if (overdue) {
       return note(Notes.Kind.OVERDUE, "");
+    } else if (hasFailed() && (late || (failures > 1 && !hasSucceeded))) {
+      // Waiting for the limit in each term would let restarts and moves hide the failures.
+      return note(Notes.Kind.RETRYING, error);
+    } else if (late) {
+      return note(running ? Notes.Kind.SLOW : Notes.Kind.STARVED, "");
     }
-    if ((running || waiting) && now - sinceNanos >= LASTING * tasks.patienceNanos) {
-      if (form.idlePause() != null) {
-        return note(running ? Notes.Kind.SLOW : Notes.Kind.STARVED, "");
-      }
-      works();
-    }
-    return failures >= NOTABLE_FAILURES && !tasks.hasFailed(partition)
-        ? note(Notes.Kind.RETRYING, error)
-        : Optional.empty();
+    return afterwards == null ? Optional.empty() : note(Notes.Kind.STOPPING, "");
   }
 
   private Optional<Notes.Note> note(Notes.Kind kind, String detail) {
@@ -209,7 +224,7 @@ final class PartitionRun implements StoppableTask.Stop {
       timer.cancel();
       if (running) {
         if (planned && !form.needsInterrupt()) {
-          timer = scheduler.schedule(form.grace(), execution::stop);
+          timer = scheduler.schedule(form.grace(), this::interrupt);
         } else {
           execution.stop();
         }
@@ -219,9 +234,20 @@ final class PartitionRun implements StoppableTask.Stop {
     whenStopped.run();
   }
 
+  /** A drain replaces the grace period. It ends with the loss of the hold, which interrupts. */
+  private boolean isDraining() {
+    return tasks.client.isDraining() && hold.held();
+  }
+
+  private void interrupt() {
+    if (!isDraining()) {
+      execution.stop();
+    }
+  }
+
   /** Runs under the lock of {@link #execution}, so it must not take this object's lock. */
   private void interruptAgain(Throwable stack) {
-    if (!overdue) {
+    if (!overdue && !isDraining()) {
       overdue = true;
       HeldLock.dismiss(hold);
       log.error(
@@ -231,7 +257,7 @@ final class PartitionRun implements StoppableTask.Stop {
           DurationText.display(form.grace()),
           stack);
     }
-    execution.stop();
+    interrupt();
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.holdfast.election.internal.partition;
 
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.toSet;
+
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The stored shares and the live members at one time, and the shares that follow from them.
@@ -68,53 +71,44 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
   /**
    * Returns even shares of all partitions that are not reserved, and the reserved shares.
    *
-   * @param notes the notes of the set's workers
+   * @param kept the partitions that each member still runs outside its share
+   * @param out the members that get only what no other member lists
    */
-  Map<String, PartitionList> balanced(String set, Collection<Notes> notes, Detours detours) {
+  Map<String, PartitionList> balanced(String set, Map<String, Set<String>> kept, Set<String> out) {
     var next = reserved();
-    var known = partitionsOf(members);
-    var partitions = new HashSet<String>();
-    Set<Set<String>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-    known.values().stream().filter(distinct::add).forEach(partitions::addAll);
+    var partitions = listedBy(id -> true);
     next.values().forEach(share -> share.partitions().forEach(partitions::remove));
-    var current = partitionsOf(shares);
-    var detoured = detours.place(partitions, known, current, noted(notes, Notes.Kind.FAILED));
-    detoured.values().forEach(partitions::removeAll);
-    var kept = noted(notes, Notes.Kind.KEPT);
+    Set<String> covered = out.isEmpty() ? Set.of() : listedBy(id -> !out.contains(id));
     var candidates = new HashMap<String, Assignment.Member>();
-    known.forEach(
-        (id, names) ->
-            candidates.put(
-                id,
-                new Assignment.Member(
-                    names,
-                    current.getOrDefault(id, Set.of()),
-                    kept.getOrDefault(id, Set.of()),
-                    detours.countedFor(id))));
-    var assigned = Assignment.of(set, partitions, candidates);
     members.forEach(
         (id, member) -> {
-          var share = new HashSet<>(assigned.getOrDefault(id, Set.of()));
-          share.addAll(detoured.getOrDefault(id, Set.of()));
-          next.put(id, new PartitionList(share, member.restartDelay(), null));
+          Set<String> known = member.partitions();
+          if (out.contains(id)) {
+            known = known.stream().filter(not(covered::contains)).collect(toSet());
+          }
+          var running = kept.getOrDefault(id, Set.of());
+          candidates.put(id, new Assignment.Member(known, shareOf(id).partitions(), running));
         });
+    var assigned = Assignment.of(set, partitions, candidates);
+    members.forEach(
+        (id, member) ->
+            next.put(id, member.share(assigned.getOrDefault(id, Set.of()), shareOf(id))));
     return next;
   }
 
-  /** Returns the partitions on which each member has a note of one kind. */
-  static Map<String, Set<String>> noted(Collection<Notes> all, Notes.Kind kind) {
-    var partitions = new HashMap<String, Set<String>>();
-    for (Notes notes : all) {
-      partitions
-          .computeIfAbsent(notes.member(), id -> new HashSet<>())
-          .addAll(notes.partitions(kind));
-    }
-    return partitions;
+  private PartitionList shareOf(String member) {
+    return shares.getOrDefault(member, PartitionList.EMPTY);
   }
 
-  private static Map<String, Set<String>> partitionsOf(Map<String, PartitionList> lists) {
-    var partitions = new HashMap<String, Set<String>>();
-    lists.forEach((member, list) -> partitions.put(member, list.partitions()));
+  private Set<String> listedBy(Predicate<String> chosen) {
+    var partitions = new HashSet<String>();
+    Set<Set<String>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+    members.forEach(
+        (id, member) -> {
+          if (chosen.test(id) && distinct.add(member.partitions())) {
+            partitions.addAll(member.partitions());
+          }
+        });
     return partitions;
   }
 }

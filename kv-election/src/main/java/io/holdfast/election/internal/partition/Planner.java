@@ -1,5 +1,7 @@
 package io.holdfast.election.internal.partition;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.holdfast.election.Leadership;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
@@ -9,14 +11,16 @@ import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Observation;
+import io.holdfast.locks.internal.protocol.ExpiryObserver;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +35,8 @@ final class Planner {
   private final WorkerContext context;
   private final Leadership term;
   private final Map<String, PartitionList> members = new HashMap<>();
-  private final Map<String, Bytes> values = new HashMap<>();
-  private final Newcomers newcomers;
+  private final SitOuts sitOuts;
   private final Map<String, Notes> notes = new HashMap<>();
-  private final Detours detours = new Detours();
   private final List<Observation> observations = new ArrayList<>();
   private final PlanWatch plan;
   private final Retry retry;
@@ -57,7 +59,7 @@ final class Planner {
   Planner(WorkerContext context, Leadership term) {
     this.context = context;
     this.term = term;
-    this.newcomers = new Newcomers(WorkerContext.patienceNanos(context.options()));
+    this.sitOuts = new SitOuts(context.options());
     this.plan = new PlanWatch(context, context.keys().plans(), this::changed);
     this.retry = context.retry("store the assignment");
   }
@@ -67,7 +69,7 @@ final class Planner {
   }
 
   void start() {
-    observations.add(context.group().observe(new Mirror(this::update, () -> membersSynced = true)));
+    observations.add(context.group().observe(new WorkerMirror()));
     observations.add(context.notes().observe(new Mirror(this::note, () -> notesSynced = true)));
     plan.open();
   }
@@ -79,19 +81,19 @@ final class Planner {
     observations.forEach(Observation::close);
   }
 
-  /** Passes the values of a group's members to the mailbox; null stands for one that has left. */
-  private final class Mirror implements Group.Observer {
-    private final BiConsumer<String, @Nullable Bytes> onValue;
+  /** Passes the events of a group to the mailbox. A member that has left has an empty value. */
+  private class Mirror implements Group.Observer {
+    private final Consumer<Group.Member> onValue;
     private final Runnable whenSynced;
 
-    Mirror(BiConsumer<String, @Nullable Bytes> onValue, Runnable whenSynced) {
+    Mirror(Consumer<Group.Member> onValue, Runnable whenSynced) {
       this.onValue = onValue;
       this.whenSynced = whenSynced;
     }
 
     @Override
     public void onJoin(Group.Member member) {
-      pass(member.id(), member.value());
+      pass(() -> onValue.accept(member));
     }
 
     @Override
@@ -101,59 +103,82 @@ final class Planner {
 
     @Override
     public void onLeave(Group.Member member) {
-      pass(member.id(), null);
-    }
-
-    private void pass(String id, @Nullable Bytes value) {
-      context.supervisor().guard(() -> context.run(() -> onValue.accept(id, value))).run();
+      onJoin(new Group.Member(member.id(), member.owner(), Bytes.EMPTY));
     }
 
     @Override
     public void onSynced() {
-      context.run(
-          () -> {
-            whenSynced.run();
-            changed();
-          });
+      pass(whenSynced);
+      pass(Planner.this::changed);
+    }
+
+    void pass(Runnable event) {
+      context.supervisor().guard(() -> context.run(event)).run();
     }
   }
 
-  private void note(String id, @Nullable Bytes value) {
-    Notes read = value == null ? null : Notes.read(value);
-    if (read != null && read.set().equals(context.keys().set())) {
-      notes.put(id, read);
-      changed();
-    } else if (notes.remove(id) != null) {
-      changed();
+  private final class WorkerMirror extends Mirror implements ExpiryObserver {
+    WorkerMirror() {
+      super(Planner.this::update, () -> membersSynced = true);
     }
-  }
 
-  /** Members usually know the same partitions, so they share one parsed copy. */
-  private @Nullable PartitionList parse(Bytes value) {
-    for (var other : values.entrySet()) {
-      if (other.getValue().equals(value)) {
-        return members.get(other.getKey());
+    @Override
+    public void onExpired(Group.Member member) {
+      PartitionList last = PartitionList.read(member.value());
+      if (last != null) {
+        pass(() -> sitOuts.crashLoops.crashed(member.id(), last));
       }
     }
-    return PartitionList.read(value);
   }
 
-  private void update(String id, @Nullable Bytes value) {
-    PartitionList known = value == null ? null : parse(value);
-    if (value == null || known == null) {
-      members.remove(id);
-      values.remove(id);
-      PlanWatch.View view = plan.view();
-      newcomers.left(id, view == null ? null : view.shares().get(id), context.nanos());
+  private void note(Group.Member member) {
+    Notes read = Notes.read(member.value());
+    if (read != null && read.set().equals(context.keys().set())) {
+      notes.put(member.id(), read);
+      changed();
+    } else if (notes.remove(member.id()) != null) {
+      changed();
+    }
+  }
+
+  private void update(Group.Member member) {
+    PartitionList known = PartitionList.read(member.value());
+    if (known == null) {
+      members.remove(member.id());
+      sitOuts.left(member.id());
     } else {
-      members.put(id, known);
-      values.put(id, value);
+      // Members usually know the same partitions, so they share one copy.
+      var lists = members.values().stream().map(PartitionList::partitions);
+      var shared = lists.filter(known.partitions()::equals).findAny().orElse(known.partitions());
+      members.put(member.id(), known.with(shared, null));
       lastChangeNanos = context.nanos();
-      newcomers.joined(id, lastChangeNanos, membersSynced);
+      sitOuts.joined(member.id(), member.owner(), known);
       firstChangeNanos = unsettled ? firstChangeNanos : lastChangeNanos;
       unsettled = true;
     }
     changed();
+  }
+
+  /** Judges the workers, and returns the notes on those that sit out. Called once a second. */
+  List<Notes.Note> judge() {
+    PlanWatch.View view = plan.view();
+    if (view == null || !notesSynced) {
+      return List.of();
+    }
+    var trouble = new HashMap<String, Notes.Note>();
+    for (Notes worker : notes.values()) {
+      Stream.concat(worker.of(Notes.Kind.ALL_FAILING), worker.of(Notes.Kind.NO_SUCCESS))
+          .forEach(note -> trouble.put(worker.member(), note));
+    }
+    Set<String> before = sitOuts.out();
+    var verdicts =
+        sitOuts.judge(
+            trouble,
+            id -> !view.shares().getOrDefault(id, PartitionList.EMPTY).partitions().isEmpty());
+    if (!sitOuts.out().equals(before)) {
+      changed();
+    }
+    return verdicts;
   }
 
   /** Plans once after the events that are already queued. */
@@ -180,33 +205,46 @@ final class Planner {
     Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
     timer.cancel();
     if (wait.isZero()) {
-      var failed = Plan.noted(notes.values(), Notes.Kind.FAILED);
-      var admitted = newcomers.admit(members, view.shares(), failed, context.nanos());
+      // A member that has just returned must not get a share until the next check.
+      var unused = judge();
+      var admitted = new HashMap<>(members);
+      long pauseBegan = context.nanos() - pauseNanos();
+      admitted
+          .keySet()
+          .removeIf(id -> !view.shares().containsKey(id) && sitOuts.joinedAfter(id, pauseBegan));
       unsettled = admitted.size() < members.size();
       if (unsettled) {
         firstChangeNanos = context.nanos();
         timer = context.after(untilSettled(), this::changed);
       } else {
-        Stream.concat(
-                now.nextExpiry().map(end -> Duration.between(now.now(), end)).stream(),
-                newcomers.untilNextExpiry(context.nanos()).stream())
-            .min(Duration::compareTo)
-            .ifPresent(delay -> timer = context.after(delay, this::changed));
+        now.nextExpiry()
+            .ifPresent(
+                end -> timer = context.after(Duration.between(now.now(), end), this::changed));
+      }
+      var kept = new HashMap<String, Set<String>>();
+      for (Notes worker : notes.values()) {
+        kept.put(
+            worker.member(),
+            worker.of(Notes.Kind.KEPT).map(Notes.Note::partition).collect(toSet()));
       }
       var among = new Plan(view.shares(), admitted, now.now());
-      write(view, among.balanced(context.keys().set(), notes.values(), detours));
+      write(view, among.balanced(context.keys().set(), kept, sitOuts.out()));
     } else {
       timer = context.after(wait, this::changed);
       write(view, now.unchanged());
     }
   }
 
+  /** Returns how long a member waits for its first share. */
+  private long pauseNanos() {
+    return WorkerContext.patienceNanos(context.options()) / 10 * 3;
+  }
+
   /** Waits for a pause in the changes, but not indefinitely. */
   private Duration untilSettled() {
     long max = WorkerContext.patienceNanos(context.options());
     long now = context.nanos();
-    long left =
-        Math.min(newcomers.pauseNanos() - (now - lastChangeNanos), max - (now - firstChangeNanos));
+    long left = Math.min(pauseNanos() - (now - lastChangeNanos), max - (now - firstChangeNanos));
     return Duration.ofNanos(Math.max(0, left));
   }
 

@@ -13,6 +13,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.CallerContext;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,6 +91,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     this.spec = spec;
     this.events = events;
     this.known = new KnownPartitions(context.keys(), spec.partitions());
+    Instant started = context.options().scheduler().clock().wallTime();
     this.membership =
         new Membership<>(
             context,
@@ -97,7 +99,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
             spec.id(),
             "join the workers",
             known::snapshot,
-            names -> new PartitionList(names, spec.restartDelay(), null).write());
+            names -> new PartitionList(names, spec.restartDelay(), null, started, 0).write());
     this.notes = new Notes(context.keys().set(), spec.id(), List.of());
     this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
@@ -239,6 +241,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
    */
   private void publishNotes() {
     var all = new ArrayList<>(spec.notes().get());
+    if (planner != null) {
+      all.addAll(planner.judge());
+    }
     kept.forEach(
         (partition, claim) -> {
           // The first search may precede the ticket of a healthy successor.
@@ -277,10 +282,15 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       assigned = Set.of();
       var resigned =
           planning == null ? CompletableFuture.completedFuture(null) : planning.closeAsync();
-      left = CompletableFuture.allOf(reserved, resigned, membership.leave(), withdrawNotes());
+      left = CompletableFuture.allOf(reserved, resigned, membership.leave());
       context.when(left, this::changed);
     }
     releaseAllBut(Set.of());
+    if (claims.isEmpty() && noting != null) {
+      // The notes stay until now, to show that the tasks are within their grace period.
+      left = CompletableFuture.allOf(left, withdrawNotes());
+      context.when(left, this::changed);
+    }
     if (left.isDone() && claims.isEmpty()) {
       context.supervisor().close();
       events.closed(this);
@@ -311,8 +321,8 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   public void check() {
     forEachCandidacy(Supervisor.Client::check);
     advance();
-    if (!closing) {
-      findSuccessors();
+    findSuccessors();
+    if (!closing || !claims.isEmpty()) {
       publishNotes();
     }
   }

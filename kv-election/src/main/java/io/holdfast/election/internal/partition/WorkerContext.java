@@ -31,6 +31,16 @@ record WorkerContext(
     return Math.min(options.leaseTtl().toNanos(), MAX_PATIENCE.toNanos());
   }
 
+  /** Returns how long a partition may go without success: one minute by default. */
+  static long longNanos(LocksOptions options) {
+    return 6 * patienceNanos(options);
+  }
+
+  /** Returns how far apart two failures may be to count as a series: five minutes by default. */
+  static long memoryNanos(LocksOptions options) {
+    return 30 * patienceNanos(options);
+  }
+
   void run(Runnable task) {
     supervisor.mailbox().run(task);
   }

@@ -41,7 +41,7 @@ class AssignmentTest {
     known.forEach(
         (id, names) ->
             members.put(
-                id, new Assignment.Member(names, current.getOrDefault(id, Set.of()), Set.of(), 0)));
+                id, new Assignment.Member(names, current.getOrDefault(id, Set.of()), Set.of())));
     return Assignment.of(set, all, members);
   }
 

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.election.internal.partition.Notes.Kind;
 import io.holdfast.election.internal.partition.Notes.Note;
 import io.holdfast.kv.Bytes;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,5 +43,26 @@ class NotesTest {
     assertEquals(new Notes("s", "m", List.of(new Note(Kind.KEPT, "q", ""))), read);
     assertNull(Notes.read(Gzip.write("notes/2 s m\n")));
     assertNull(Notes.read(Bytes.utf8("notes/1 s m\n")));
+  }
+
+  @Test
+  void shouldReadTheNotesAndListsOfEarlierReleases() {
+    var notes = Notes.read(Gzip.write("notes/1 s m\nFAILED p oops\n"));
+    var list = PartitionList.read(Gzip.write("partitions/1 30000 5\np\n"));
+
+    assertEquals(List.of(new Note(Kind.FAILED, "p", "oops")), notes.all());
+    assertEquals(
+        new PartitionList(
+            Set.of("p"), Duration.ofSeconds(30), Instant.ofEpochMilli(5), Instant.EPOCH, 0),
+        list);
+  }
+
+  @Test
+  void shouldOnlyAppendFieldsToTheHeaderThatEarlierReleasesRead() {
+    var list =
+        new PartitionList(Set.of("p"), Duration.ofSeconds(30), null, Instant.ofEpochMilli(7), 2);
+
+    assertEquals(List.of("partitions/1 30000 0 7 2", "p"), Gzip.read(list.write(), 100));
+    assertEquals(list, PartitionList.read(list.write()));
   }
 }

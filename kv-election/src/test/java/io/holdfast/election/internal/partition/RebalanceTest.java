@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.partition.PartitionReport.State;
 import io.holdfast.election.internal.partition.Trouble.Cause;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -24,18 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers with the default lease TTL, on virtual time. */
+/** Tests how partitions move when workers join, leave and crash, in virtual time. */
 @Tag("G50")
 class RebalanceTest {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -119,26 +114,6 @@ class RebalanceTest {
         .collect(Collectors.toMap(PartitionReport.Row::name, row -> row.trouble().cause()));
   }
 
-  /** Starts a worker with a repeated task, and records each term's first call as a start. */
-  private PartitionWorker repeat(Predicate<String> fails) {
-    var process = world.client("process-" + ++processes);
-    var options = LocksOptions.on(process.scheduler()).random(random.split());
-    var terms = new HashSet<FencingToken>();
-    return Partitions.on(process.store(), options)
-        .of(SET, tenants(13))
-        .repeat(
-            Duration.ofSeconds(5),
-            (tenant, hold) -> {
-              if (terms.add(hold.token())) {
-                starts.add(tenant);
-              }
-              if (fails.test(tenant)) {
-                throw new Planted();
-              }
-              return false;
-            });
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {4, 7, 8, 9, 10, 13})
   void shouldKeepEveryPartitionRunningBesideAWorkerInACrashLoop(int periodSeconds) {
@@ -174,91 +149,6 @@ class RebalanceTest {
     start("repaired");
     pass(Duration.ofMinutes(5));
     assertEquals(List.of(16, 16, 16, 16), shares());
-  }
-
-  @Test
-  void shouldTakeEveryPartitionFromABrokenWorkerAndTryItAgainLater() {
-    var broken = new AtomicBoolean(true);
-    var healthy = List.of(repeat(tenant -> false), repeat(tenant -> false));
-    pass(TTL);
-    starts.clear();
-
-    var third = repeat(tenant -> broken.get());
-    pass(Duration.ofSeconds(25));
-    assertEquals(13, healthy.stream().mapToInt(worker -> worker.owned().size()).sum());
-    broken.set(false);
-    pass(Duration.ofMinutes(4));
-    assertEquals(8, starts.size(), "only its own share has moved, there and back");
-    assertEquals(Map.of(), troubles());
-
-    pass(Duration.ofMinutes(2));
-    assertEquals(4, third.owned().size());
-    assertEquals(List.of(), get(bucket().keysAsync(PartitionReport.NOTES)).items());
-  }
-
-  @Test
-  void shouldPassFailingPartitionsToAHealthyWorkerThatRestartsSoonAfterJoining() {
-    repeat(tenant -> true);
-    pass(TTL);
-    var shortLived = repeat(tenant -> false);
-    pass(Duration.ofSeconds(30));
-    assertEquals(13, shortLived.owned().size());
-
-    get(shortLived.closeAsync());
-    var restarted = repeat(tenant -> false);
-    pass(Duration.ofSeconds(30));
-
-    assertEquals(13, restarted.owned().size());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"3, 1", "3, 3", "4, 2", "6, 1"})
-  void shouldFindTheHealthyWorkersAmongManyBrokenOnes(int brokenCount, int healthyCount) {
-    var healthy = IntStream.range(0, healthyCount).mapToObj(i -> repeat(tenant -> false)).toList();
-    IntStream.range(0, brokenCount).forEach(i -> repeat(tenant -> true));
-
-    pass(Duration.ofMinutes(1));
-
-    assertEquals(13, healthy.stream().mapToInt(worker -> worker.owned().size()).sum());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {12, 16, 20, 25, 30, 40, 60, 200, 330})
-  void shouldLeaveEveryWorkerAShareAfterAnOutageOfAllTasks(int seconds) {
-    var down = new AtomicBoolean();
-    var all = IntStream.range(0, 4).mapToObj(i -> repeat(tenant -> down.get())).toList();
-    pass(TTL);
-
-    down.set(true);
-    pass(Duration.ofSeconds(seconds));
-    down.set(false);
-    pass(Duration.ofSeconds(20));
-
-    var sizes = all.stream().map(worker -> worker.owned().size()).sorted().toList();
-    assertTrue(sizes.get(0) >= 1 && sizes.get(3) <= 6, sizes::toString);
-    assertEquals(Map.of(), troubles());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 5})
-  void shouldReportAPartitionThatFailsEverywhereAndMoveNoOther(int count) {
-    String poison = "tenant é.7";
-    for (int i = 0; i < count; i++) {
-      repeat(poison::equals);
-    }
-    pass(TTL);
-    starts.clear();
-    pass(TTL);
-
-    int reported = 0;
-    for (int i = 0; i < 100; i++) {
-      reported += troubles().equals(Map.of(poison, Cause.FAILING)) ? 1 : 0;
-      pass(Duration.ofSeconds(7));
-    }
-
-    assertTrue(reported >= 95, "reported " + reported + " times");
-    assertEquals(count == 1 ? Set.of() : Set.of(poison), Set.copyOf(starts));
-    assertTrue(starts.size() < 12, starts::toString);
   }
 
   @Test
@@ -366,6 +256,25 @@ class RebalanceTest {
 
       assertEquals(before, again.worker.owned());
       assertEquals(before.size(), starts.size());
+    }
+  }
+
+  @Test
+  void shouldReturnReservedPartitionsAfterAnExtraWorkerHasComeAndGone() {
+    Duration delay = Duration.ofSeconds(60);
+    startThree(delay);
+    var extra = start("extra");
+    pass(TTL.multipliedBy(2));
+    stop(extra);
+    pass(TTL);
+
+    for (var worker : List.copyOf(workers)) {
+      var before = worker.worker.owned();
+      stop(worker);
+      pass(SECOND);
+      var again = start(worker.worker.id(), delay, TENANTS);
+      pass(TTL);
+      assertEquals(before, again.worker.owned());
     }
   }
 

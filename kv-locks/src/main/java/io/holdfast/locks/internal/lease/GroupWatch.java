@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.lease;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
@@ -10,10 +11,14 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Group.Member;
+import io.holdfast.locks.LossReason;
 import io.holdfast.locks.Observation;
+import io.holdfast.locks.internal.protocol.ExpiryObserver;
 import io.holdfast.locks.internal.protocol.GroupKeys;
+import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +50,9 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
   private final Group.Observer observer;
   private final ListenerCall calls;
   private final Map<String, Member> members = new LinkedHashMap<>();
+
+  /** The lease of each member, if the observer wants to know how it ends. */
+  private final Map<String, LeaseRef> leases = new HashMap<>();
 
   /** The net undelivered change of each member, so a slow observer needs bounded memory. */
   private final Map<String, Change> pending = new LinkedHashMap<>();
@@ -112,6 +120,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
   @Override
   public void onStart(Bucket bucket) {
     initial = new LinkedHashMap<>();
+    leases.clear();
     intact = false;
   }
 
@@ -138,6 +147,9 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
   public void onEntry(Entry entry) {
     Member member = keys.member(entry);
     intact |= entry.token().incarnation() == incarnation;
+    if (observer instanceof ExpiryObserver interested) {
+      trackLease(member.id(), entry, interested);
+    }
     if (initial == null) {
       incarnation = entry.token().incarnation();
       update(member.id(), entry.isMarker() ? null : member);
@@ -146,6 +158,26 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
       initial.remove(member.id());
     } else {
       initial.put(member.id(), entry);
+    }
+  }
+
+  /**
+   * The marker of a member's key is the same for both ends of a lease, unlike that of the lease.
+   */
+  private void trackLease(String id, Entry entry, ExpiryObserver interested) {
+    LeaseRef lease = leases.remove(id);
+    Member last = members.get(id);
+    if (!entry.isMarker()) {
+      entry.owner().ifPresent(owner -> leases.put(id, owner));
+    } else if (lease != null && last != null && initial == null) {
+      session.request(
+          bucket -> bucket.historyAsync(lease.key()),
+          history -> {
+            if (LeaseRecord.reasonIn(history.items()) instanceof LossReason.Expired) {
+              callbacks.execute(() -> calls.tell("an expiry", () -> interested.onExpired(last)));
+            }
+          },
+          unknown -> {});
     }
   }
 

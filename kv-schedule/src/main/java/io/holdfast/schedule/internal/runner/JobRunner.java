@@ -1,5 +1,6 @@
 package io.holdfast.schedule.internal.runner;
 
+import io.holdfast.election.internal.partition.Outcomes;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
@@ -70,6 +71,7 @@ final class JobRunner {
   private final Mailbox mailbox;
   private final RunSlots slots;
   private final JobListener events;
+  private final Outcomes outcomes;
   private final Retry failures;
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private final CompletableFuture<Void> detached = new CompletableFuture<>();
@@ -106,6 +108,9 @@ final class JobRunner {
   /** The ticks that were reported as skipped during the last run, before they are recorded. */
   private int skippedEarly;
 
+  /** Whether the last run in this term has failed. */
+  private boolean failed;
+
   /** A finished run whose outcome is not yet stored. */
   private @Nullable Run unrecorded;
 
@@ -115,7 +120,9 @@ final class JobRunner {
       LocksOptions options,
       Mailbox mailbox,
       RunSlots slots,
-      JobListener events) {
+      JobListener events,
+      Outcomes outcomes) {
+    this.outcomes = outcomes;
     this.slots = slots;
     this.job = job;
     this.added = added;
@@ -139,6 +146,7 @@ final class JobRunner {
   void lead(JobTerm newTerm) {
     if (drainLock == null) {
       term = newTerm;
+      failed = false;
       poll();
     }
   }
@@ -199,6 +207,10 @@ final class JobRunner {
 
   boolean isOwner() {
     return term != null;
+  }
+
+  boolean hasFailed() {
+    return failed;
   }
 
   /** Continues from the stored state, whatever an error has interrupted. */
@@ -530,8 +542,12 @@ final class JobRunner {
       report(() -> events.ended(Result.INTERRUPTED, took));
       return;
     }
+    failed = failure != null;
     if (failure != null) {
       log.warn("Job '{}' failed in run {}", job.name(), run.number(), failure);
+      outcomes.failed(failure);
+    } else {
+      outcomes.succeeded();
     }
     report(() -> events.ended(failure == null ? Result.SUCCEEDED : Result.FAILED, took));
     unrecorded = RunRecords.ended(run, scheduler.clock().wallTime(), failure);

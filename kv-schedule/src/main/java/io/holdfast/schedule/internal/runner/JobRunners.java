@@ -1,5 +1,6 @@
 package io.holdfast.schedule.internal.runner;
 
+import io.holdfast.election.internal.partition.Outcomes;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.Locks;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobRunners {
   private final Map<String, JobRunner> runners = new LinkedHashMap<>();
   private final RunSlots slots = new RunSlots();
+  final Outcomes outcomes;
   private final LocksOptions options;
   private final Mailbox mailbox;
   private final JobRegistrar registrar;
@@ -38,6 +40,7 @@ public final class JobRunners {
   public JobRunners(Supplier<CompletionStage<Bucket>> open, LocksOptions options, Mailbox mailbox) {
     this.registrar = new JobRegistrar(open, runners, options, mailbox);
     this.options = options;
+    this.outcomes = new Outcomes(options);
     this.mailbox = mailbox;
   }
 
@@ -60,7 +63,7 @@ public final class JobRunners {
           if (present != null) {
             present.redefine(job, now);
           } else if (!draining) {
-            var runner = new JobRunner(job, now, options, mailbox, slots, listener(job));
+            var runner = new JobRunner(job, now, options, mailbox, slots, listener(job), outcomes);
             runners.put(job.name(), runner);
             JobTerm term = terms.apply(job.name());
             if (term != null) {

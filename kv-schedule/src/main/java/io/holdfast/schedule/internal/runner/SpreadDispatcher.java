@@ -51,6 +51,9 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
 
   private @Nullable Bucket bucket;
 
+  /** Whether the last run of each owned job has failed. The worker reads it. */
+  private volatile boolean allFailed;
+
   /**
    * Creates a dispatcher without starting it.
    *
@@ -69,7 +72,13 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
     this.worker =
         client.newWorker(
             KEYS,
-            new WorkerSpec(client.newId(), Duration.ZERO, JobState.SPREADS, Set.of(), Terms::new));
+            new WorkerSpec(
+                client.newId(),
+                Duration.ZERO,
+                JobState.SPREADS,
+                Set.of(),
+                Terms::new,
+                () -> runners.outcomes.notes(allFailed)));
   }
 
   /** Joins the workers. Closing the election's client ends the observation. */
@@ -188,5 +197,10 @@ public final class SpreadDispatcher implements Supervisor.Client, ElectionObserv
   @Override
   public void check() {
     runners.check();
+    allFailed =
+        !owned.isEmpty()
+            && owned.keySet().stream()
+                .map(runners::get)
+                .allMatch(job -> job != null && job.hasFailed());
   }
 }

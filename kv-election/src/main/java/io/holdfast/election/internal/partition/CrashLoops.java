@@ -1,0 +1,55 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.locks.LocksOptions;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts the crashes of consecutive lives of a worker. Workers without a stable name cannot be told
+ * apart, so they share one count. Not thread-safe.
+ */
+final class CrashLoops {
+  /** The workers that started after {@code since} are later lives of the last one counted. */
+  private record Loop(int crashes, Instant since, Instant forgotten) {}
+
+  private static final Loop NONE = new Loop(0, Instant.EPOCH, Instant.EPOCH);
+
+  private final LocksOptions options;
+  private final Map<String, Loop> loops = new HashMap<>();
+
+  CrashLoops(LocksOptions options) {
+    this.options = options;
+  }
+
+  void crashed(String id, PartitionList worker) {
+    Instant now = options.scheduler().clock().wallTime();
+    Instant forgotten = now.plusNanos(WorkerContext.memoryNanos(options));
+    Loop loop = loopOf(id, worker, now);
+    if (sitsOut(id, worker)) {
+      loops.put(name(id, worker), new Loop(loop.crashes, loop.since, forgotten));
+    } else if (worker.started().isAfter(loop.since)) {
+      // The next life may have begun before this one's lease expired.
+      Instant since = now.minus(options.leaseTtl());
+      loops.put(name(id, worker), new Loop(loop.crashes + 1, since, forgotten));
+    }
+  }
+
+  /** Returns whether a worker follows two crashes, and has yet to outlive its pause. */
+  boolean sitsOut(String id, PartitionList worker) {
+    Instant now = options.scheduler().clock().wallTime();
+    Loop loop = loopOf(id, worker, now);
+    return loop.crashes > 1
+        && worker.started().isAfter(loop.since)
+        && now.isBefore(worker.started().plusNanos(SitOuts.pauseNanos(options, loop.crashes - 1)));
+  }
+
+  private Loop loopOf(String id, PartitionList worker, Instant now) {
+    loops.values().removeIf(loop -> now.isAfter(loop.forgotten));
+    return loops.getOrDefault(name(id, worker), NONE);
+  }
+
+  private static String name(String id, PartitionList worker) {
+    return worker.restartDelay().isZero() ? "" : id;
+  }
+}

@@ -1,0 +1,145 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.locks.LocksOptions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which workers sit out, which means that they get only what no other worker lists. See
+ * "Partitions" in {@code docs/contributing/lock-protocol.md}. Not thread-safe.
+ */
+final class SitOuts {
+  /** Allows for notes that are written, and examined, once per check. */
+  private static final long LAG = 3 * Supervisor.PERIOD.toNanos();
+
+  private final class Member {
+    final String label;
+    final PartitionList life;
+    final long joined = nanos();
+    Notes.@Nullable Note lastNote;
+
+    /** Whether another worker has succeeded since all calls began to fail. */
+    boolean failsAlone;
+
+    /** When all calls began to fail, or when {@link #failsAlone} was set. */
+    long since = joined;
+
+    int pauses;
+    long pausedUntil = joined;
+    String reason = "";
+
+    Member(String label, PartitionList life) {
+      this.label = label;
+      this.life = life;
+    }
+
+    /** Returns whether a note would show a lack of success. Workers before 0.6.0 write none. */
+    boolean writesNotes() {
+      return life.started().isAfter(Instant.EPOCH) && nanos() - joined > recentNanos;
+    }
+
+    boolean isPaused() {
+      return nanos() - pausedUntil < 0;
+    }
+
+    /** Begins a pause after a failure, a success elsewhere and another failure, in this order. */
+    void observe(Notes.@Nullable Note note, boolean anyWorks) {
+      if (note == null || note.kind() != Notes.Kind.ALL_FAILING || isPaused()) {
+        failsAlone = false;
+        since = nanos();
+      } else if (!failsAlone && anyWorks && nanos() - since > recentNanos) {
+        failsAlone = true;
+        since = nanos();
+      } else if (failsAlone && nanos() - since > LAG && !note.equals(lastNote)) {
+        pausedUntil = nanos() + pauseNanos(options, ++pauses);
+        reason = "all its calls fail while other workers succeed; " + note.detail();
+      }
+      lastNote = note;
+    }
+  }
+
+  final CrashLoops crashLoops;
+  private final LocksOptions options;
+  private final Map<String, Member> members = new TreeMap<>();
+
+  /** A worker without a note has succeeded within this time. */
+  private final long recentNanos;
+
+  private Set<String> out = Set.of();
+
+  SitOuts(LocksOptions options) {
+    this.options = options;
+    this.recentNanos = WorkerContext.patienceNanos(options) + LAG;
+    this.crashLoops = new CrashLoops(options);
+  }
+
+  /** Returns the length of a worker's n-th pause in a row. */
+  static long pauseNanos(LocksOptions options, int number) {
+    return WorkerContext.longNanos(options) << Math.min(number - 1, 3);
+  }
+
+  /** Records a member's value. A new life that replaces another shows that it has crashed. */
+  void joined(String id, String label, PartitionList list) {
+    Member before = members.get(id);
+    if (before == null || !before.life.started().equals(list.started())) {
+      members.put(id, new Member(label, list.with(Set.of(), null)));
+      if (before != null) {
+        crashLoops.crashed(id, before.life);
+      }
+    }
+  }
+
+  void left(String id) {
+    members.remove(id);
+  }
+
+  boolean joinedAfter(String id, long nanos) {
+    return members.containsKey(id) && members.get(id).joined - nanos > 0;
+  }
+
+  /** Judges all members, and returns a note on each that sits out or is being tried again. */
+  List<Notes.Note> judge(Map<String, Notes.Note> trouble, Predicate<String> hasShare) {
+    Set<String> working =
+        members.entrySet().stream()
+            .filter(member -> member.getValue().writesNotes())
+            .map(Map.Entry::getKey)
+            .filter(id -> hasShare.test(id) && !trouble.containsKey(id))
+            .collect(Collectors.toSet());
+    var notes = new ArrayList<Notes.Note>();
+    out = new HashSet<>();
+    members.forEach(
+        (id, member) -> {
+          member.observe(trouble.get(id), !working.isEmpty());
+          boolean crashes = crashLoops.sitsOut(id, member.life);
+          if (crashes || member.isPaused()) {
+            out.add(id);
+          } else if (working.contains(id)) {
+            member.pauses = 0;
+          }
+          if (out.contains(id) || (member.pauses > 0 && hasShare.test(id))) {
+            String reason = crashes ? "it started after repeated crashes" : member.reason;
+            String detail = "%s (%s) sits out: %s".formatted(id, member.label, reason);
+            notes.add(new Notes.Note(Notes.Kind.SITTING_OUT, "", detail));
+          }
+        });
+    return notes;
+  }
+
+  private long nanos() {
+    return options.scheduler().clock().nanos();
+  }
+
+  /** Returns the members that sat out when they were last judged. */
+  Set<String> out() {
+    return out;
+  }
+}

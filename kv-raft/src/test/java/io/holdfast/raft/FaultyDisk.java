@@ -19,6 +19,8 @@ final class FaultyDisk extends ForwardingDisk {
   private final Set<Path> open = ConcurrentHashMap.newKeySet();
   private volatile boolean failing;
   private volatile boolean full;
+  private final Set<String> callers = ConcurrentHashMap.newKeySet();
+  private volatile CountDownLatch readGate = new CountDownLatch(0);
   private volatile boolean holdsWrites;
   private volatile String heldNameEnd = "";
   private volatile CountDownLatch gate = new CountDownLatch(0);
@@ -59,6 +61,16 @@ final class FaultyDisk extends ForwardingDisk {
   void holdWrites(CountDownLatch until) {
     gate = until;
     holdsWrites = true;
+  }
+
+  /** Reads wait from now on until the latch opens. */
+  void holdReads(CountDownLatch until) {
+    readGate = until;
+  }
+
+  /** Returns the names of the threads that have read, written or synced a file. */
+  Set<String> callers() {
+    return Set.copyOf(callers);
   }
 
   /** Waits until a sync waits. */
@@ -112,9 +124,17 @@ final class FaultyDisk extends ForwardingDisk {
     }
 
     @Override
+    public void read(ByteBuffer into, long position) throws IOException {
+      callers.add(Thread.currentThread().getName());
+      await(readGate);
+      super.read(into, position);
+    }
+
+    @Override
     public void write(ByteBuffer from, long position) throws IOException {
+      callers.add(Thread.currentThread().getName());
       if (holdsWrites) {
-        awaitGate();
+        await(gate);
       }
       if (growing && full) {
         throw new NoSpaceException("no space left, as told", new IOException("planted"));
@@ -124,8 +144,9 @@ final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public void sync() throws IOException {
+      callers.add(Thread.currentThread().getName());
       if (!holdsWrites && path.toString().endsWith(heldNameEnd)) {
-        awaitGate();
+        await(gate);
       }
       if (failing) {
         throw new IOException("planted failure of a sync");
@@ -134,8 +155,7 @@ final class FaultyDisk extends ForwardingDisk {
       super.sync();
     }
 
-    private void awaitGate() throws IOException {
-      var until = gate;
+    private void await(CountDownLatch until) throws IOException {
       if (until.getCount() > 0) {
         held.countDown();
       }

@@ -1,6 +1,7 @@
 package io.holdfast.raft;
 
 import static io.holdfast.raft.TestCluster.LONG;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,5 +67,47 @@ class SlowLeaderTest {
         recovered.countDown();
       }
     }
+  }
+
+  @Test
+  @Tag("G17")
+  @Tag("extended")
+  void shouldStepDownWhenAReadForALaggingFollowerBlocks() throws Exception {
+    List<FaultyDisk> disks = List.of(new FaultyDisk(), new FaultyDisk(), new FaultyDisk());
+    var limits = new DiskLimits(Duration.ofSeconds(1), Duration.ofMinutes(2));
+    var recovered = new CountDownLatch(1);
+    try (var nodes = new TestCluster(folder, 3)) {
+      for (int number = 1; number <= 3; number++) {
+        FaultyDisk disk = disks.get(number - 1);
+        nodes.begin(number, options -> options.disk(disk).diskLimits(limits));
+      }
+      nodes.createBucket("B");
+      int leader = nodes.leader();
+      int lagging = 1 + leader % 3;
+      var bucket = TestCluster.once(() -> nodes.store(1 + lagging % 3).bucket("B"));
+      nodes.stop(lagging);
+      for (int i = 0; i < 20; i++) {
+        TestCluster.putOrFind(bucket, "missed" + i, "v");
+      }
+
+      disks.get(leader - 1).holdReads(recovered);
+      try {
+        nodes.open(lagging, options -> options.diskLimits(limits));
+
+        // Only another leader can bring the follower up to date.
+        assertTrue(
+            TestCluster.once(() -> nodes.store(lagging).bucket("B").get("missed19")).isPresent());
+        assertNotEquals(-1, TestCluster.putOrFind(bucket, "after", "v"));
+      } finally {
+        recovered.countDown();
+      }
+    }
+    assertEquals(
+        List.of(),
+        disks.stream()
+            .flatMap(disk -> disk.callers().stream())
+            .filter(thread -> thread.startsWith("holdfast-peers-") && !thread.contains("-work"))
+            .toList(),
+        "event loops that used the disk");
   }
 }

@@ -33,6 +33,7 @@ public final class Cluster implements ClusterControl {
   private final ClusterDesk desk;
   private final PendingRemovals removals;
   private final DiskLeaderTransfer diskTransfer;
+  private final SlowDiskStepDown stepDown;
 
   /**
    * Creates the cluster controls.
@@ -57,6 +58,15 @@ public final class Cluster implements ClusterControl {
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
     this.removals = new PendingRemovals(log, peerClient, desk);
     this.diskTransfer = new DiskLeaderTransfer(book, log, peerClient, desk);
+    this.stepDown = new SlowDiskStepDown(book, log, peerClient);
+  }
+
+  /**
+   * Steps down if the leader's disk is slow. Call a few times a second, from one thread at a time,
+   * and apart from {@link #look}, which can block with the disk.
+   */
+  public void checkDisk() {
+    stepDown.poll();
   }
 
   /** Runs membership maintenance. Call a few times a second, from one thread at a time. */

@@ -4,7 +4,6 @@ import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,19 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leadership away from a disk that would hold up the whole cluster. A leader with a full disk
- * transfers it (guarantee G15), and one with a slow disk steps down (guarantee G33). Nodes being
- * removed do not count because they may be stopped at any time. Calls to {@link #poll} must not
- * overlap.
+ * Transfers leadership away from a full disk (guarantee G15). Nodes being removed do not count
+ * because they may be stopped at any time. Calls to {@link #poll} must not overlap.
  */
 final class DiskLeaderTransfer {
   private static final Logger logger = LoggerFactory.getLogger(DiskLeaderTransfer.class);
 
   /** In polls, at five per second. The delay lets a snapshot free space. */
   private static final int FULL_POLLS = 5;
-
-  /** Right after a process pause, a single poll can find a sync that only seems slow. */
-  private static final int SLOW_POLLS = 2;
 
   /** Transfers are spaced out because they stall writes. */
   private static final int POLLS_BETWEEN_ATTEMPTS = 25;
@@ -39,7 +33,6 @@ final class DiskLeaderTransfer {
 
   // Confined to poll().
   private long fullPolls;
-  private long slowPolls;
 
   DiskLeaderTransfer(AddressBook book, ClusterLog log, PeerClient peerClient, ClusterDesk handler) {
     this.book = book;
@@ -51,12 +44,9 @@ final class DiskLeaderTransfer {
   /** Moves leadership if that is due. Call a few times a second. */
   void poll() {
     fullPolls = log.leads() && !log.hasRoom() ? fullPolls + 1 : 0;
-    slowPolls = log.diskSpeed() == DiskSpeed.SLOW ? slowPolls + 1 : 0;
     boolean full =
         pollsToSkip.getAndUpdate(left -> Math.max(0, left - 1)) == 0 && fullPolls >= FULL_POLLS;
-    boolean slow = slowPolls >= SLOW_POLLS;
-    // Unlike leads(), this includes a leader whose disk keeps it from applying its first entry.
-    Set<Member> voters = full || slow ? log.voters().now() : Set.of();
+    Set<Member> voters = full ? log.voters().now() : Set.of();
     if (voters.isEmpty()) {
       return;
     }
@@ -67,38 +57,9 @@ final class DiskLeaderTransfer {
       var unused =
           peerClient
               .health(others)
-              .thenAccept(
-                  health -> {
-                    if (!(slow && resign(health, voters.size())) && full) {
-                      transfer(health);
-                    }
-                  })
+              .thenAccept(this::transfer)
               .whenComplete((done, failure) -> busy.set(false));
     }
-  }
-
-  /**
-   * Without a majority of better disks, commits stay slow and so would the election be. The gap
-   * between the two ratings keeps leadership from circling among equal disks.
-   */
-  private boolean resign(Map<Member, Answer.Health> others, int voters) {
-    boolean stalled = log.isDiskStalled();
-    List<Member> better =
-        others.entrySet().stream()
-            .filter(
-                each ->
-                    each.getValue().disk() == DiskSpeed.FAST
-                        || (stalled && each.getValue().disk() == DiskSpeed.MODERATE))
-            .sorted(
-                Map.Entry.comparingByValue(Comparator.comparingLong(health -> -health.applied())))
-            .map(Map.Entry::getKey)
-            .toList();
-    if (better.size() <= voters / 2 || !log.voters().resign(better.get(0), others.keySet())) {
-      return false;
-    }
-    // Last, because the log file may be on the same disk.
-    logger.warn("The leader's disk is slow; stepping down so that another node is elected");
-    return true;
   }
 
   private void transfer(Map<Member, Answer.Health> candidates) {

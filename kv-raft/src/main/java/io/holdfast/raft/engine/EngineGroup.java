@@ -77,7 +77,7 @@ public final class EngineGroup implements ConsensusGroup {
     this.sole = sole;
     this.snapshots = storage.snapshots();
     this.reads = new ReadIndexGuard(node, storage.vote());
-    this.voters = new JRaftVoters(node, link, storage.vote());
+    this.voters = new JRaftVoters(node, link, storage.vote(), sole);
     this.transfers = transfers;
     this.link = link;
   }

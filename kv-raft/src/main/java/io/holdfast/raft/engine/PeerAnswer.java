@@ -11,7 +11,10 @@ public interface PeerAnswer {
   /** Reports that no response will arrive, although the peer may have received the request. */
   void lost(String reason);
 
-  /** Returns whether the callbacks never block, so that they may run on the event loop. */
+  /**
+   * Returns whether the callbacks may run on the event loop. They must then need neither the disk
+   * nor a lock of JRaft.
+   */
   default boolean isQuick() {
     return false;
   }

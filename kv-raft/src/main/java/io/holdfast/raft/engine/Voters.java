@@ -10,6 +10,14 @@ public interface Voters {
   Set<Member> now();
 
   /**
+   * Like {@link #now}, but never waits for a lock. Returns the voters of the last configuration
+   * that has reached this node's log, which can be one change behind.
+   */
+  default Set<Member> logged() {
+    return now();
+  }
+
+  /**
    * Changes the voters by joint consensus after new nodes have caught up (Raft dissertation,
    * sections 4.2.1 and 4.3). Only one change may run at a time.
    *

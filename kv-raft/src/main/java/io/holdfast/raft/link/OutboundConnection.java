@@ -3,7 +3,6 @@ package io.holdfast.raft.link;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
-import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.time.DurationText;
@@ -47,14 +46,10 @@ final class OutboundConnection {
     void ended(OutboundConnection which, String reason, boolean rejected);
   }
 
-  /** A pending request. */
-  private record Call(
-      InvokeCallback callback, Executor executor, boolean quick, int bytes, long deadline) {
+  /** A pending request. Its callback never runs on the loop, because it takes locks of JRaft. */
+  private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {
     void complete(@Nullable Message answer, @Nullable Throwable error) {
-      if (quick && answer != null) {
-        run(answer, null);
-        return;
-      }
+
       try {
         executor.execute(() -> run(answer, error));
       } catch (RejectedExecutionException closing) {
@@ -72,8 +67,6 @@ final class OutboundConnection {
   }
 
   private static final Logger logger = LoggerFactory.getLogger(OutboundConnection.class);
-  private static final int MAX_QUICK_ENTRIES = 8;
-  private static final int MAX_QUICK_BYTES = 64 << 10;
 
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
@@ -150,15 +143,12 @@ final class OutboundConnection {
       Channel on, Message request, InvokeCallback callback, Executor executor, long deadline) {
     int bytes = request.getSerializedSize();
     if (over) {
-      new Call(callback, executor, false, bytes, deadline).complete(null, lost());
+      new Call(callback, executor, bytes, deadline).complete(null, lost());
       return;
     }
     long id = ++nextId;
     unansweredBytes += bytes;
-    calls.put(
-        id,
-        new Call(
-            callback, executor, hasQuickCallback(request), bytes, deadline + transferAllowance()));
+    calls.put(id, new Call(callback, executor, bytes, deadline + transferAllowance()));
     on.writeAndFlush(new LinkFrame.Request(id, request))
         .addListener(
             (ChannelFuture sent) -> {
@@ -183,20 +173,6 @@ final class OutboundConnection {
       unansweredBytes -= call.bytes();
       call.complete(answer, error);
     }
-  }
-
-  /**
-   * Returns whether JRaft may handle the response on the event loop. After a probe or a large
-   * append, the follower may be behind, and the callback reads the next entries from disk.
-   */
-  private static boolean hasQuickCallback(Message request) {
-    if (request instanceof RpcRequests.AppendEntriesRequest append) {
-      boolean probe = append.getEntriesCount() == 0 && append.hasData();
-      return !probe
-          && append.getEntriesCount() <= MAX_QUICK_ENTRIES
-          && append.getData().size() <= MAX_QUICK_BYTES;
-    }
-    return request instanceof RpcRequests.ReadIndexRequest;
   }
 
   private RemotingException lost() {

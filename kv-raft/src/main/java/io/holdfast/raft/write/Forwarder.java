@@ -320,11 +320,6 @@ final class Forwarder {
     }
 
     @Override
-    public boolean isQuick() {
-      return true;
-    }
-
-    @Override
     public void notSent(String reason) {
       ended(false);
     }

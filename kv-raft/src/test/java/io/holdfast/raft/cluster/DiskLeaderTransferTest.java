@@ -1,6 +1,7 @@
 package io.holdfast.raft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether and to whom a leader with a full or slow disk hands over. */
+/** Tests when a leader with a full or slow disk gives up leadership, and to which node. */
 @Tag("G15")
 @Tag("G33")
 class DiskLeaderTransferTest {
@@ -48,7 +49,9 @@ class DiskLeaderTransferTest {
     var book = new AddressBook(Map.of(), Roster.founding(addresses));
     var desk = new ClusterDesk(log, new MemberListUpdater(book, log), Set::of, Set::of);
     var transfer = new DiskLeaderTransfer(book, log, new PeerClient(log), desk);
+    var stepDown = new SlowDiskStepDown(book, log, new PeerClient(log));
     for (int i = 0; i < polls; i++) {
+      stepDown.poll();
       transfer.poll();
     }
   }
@@ -162,6 +165,12 @@ class DiskLeaderTransferTest {
 
     @Override
     public Set<Member> now() {
+      assertTrue(full, "a step-down must not wait for a lock of JRaft");
+      return logged();
+    }
+
+    @Override
+    public Set<Member> logged() {
       return Set.of(SELF, SECOND, THIRD);
     }
 

@@ -134,10 +134,5 @@ final class CommitPoller {
     public void lost(String reason) {
       unblock(position.term());
     }
-
-    @Override
-    public boolean isQuick() {
-      return true;
-    }
   }
 }

@@ -26,6 +26,7 @@ public final class MembershipService implements AutoCloseable {
   private final Cluster cluster;
   private final ServerMessages messages;
   private final Repeating poller;
+  private final Repeating diskCheck;
 
   public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
     this.spec = spec;
@@ -40,10 +41,14 @@ public final class MembershipService implements AutoCloseable {
     this.messages = new ServerMessages(place.book(), log, cluster);
     this.poller =
         new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
+    this.diskCheck =
+        new Repeating(
+            "check the speed of the disk", spec.scheduler(), POLL_INTERVAL, cluster::checkDisk);
   }
 
   public void start() {
     poller.start();
+    diskCheck.start();
   }
 
   public void announce(String address) {
@@ -88,6 +93,7 @@ public final class MembershipService implements AutoCloseable {
   @Override
   public void close() {
     poller.close();
+    diskCheck.close();
     cluster.close();
   }
 }

@@ -29,12 +29,6 @@ public final class JRaftRequestHandler implements PeerRequests {
   private final LeaderMonitor monitor;
   private final BooleanSupplier loading;
 
-  /**
-   * The term of the last append. Only a hint: a new term must be synced to disk, which is not
-   * quick.
-   */
-  private volatile long lastTerm;
-
   public JRaftRequestHandler(
       RaftServerService node,
       PreVotes preVotes,
@@ -60,26 +54,20 @@ public final class JRaftRequestHandler implements PeerRequests {
 
   @Override
   public boolean isQuick(Message request) {
-    if (request instanceof RpcRequests.AppendEntriesRequest append) {
-      return append.getTerm() == lastTerm && append.getData().size() <= MAX_QUICK_BYTES;
-    }
     if (request instanceof BytesValue question) {
       ByteString bytes = question.getValue();
       return !bytes.isEmpty()
           && bytes.size() <= MAX_QUICK_BYTES
           && replica.answersQuickly(bytes.byteAt(0));
     }
-    return request instanceof RpcRequests.ReadIndexRequest;
+    return false;
   }
 
   @Override
   public void handle(Message request, Consumer<Message> answer) {
     Message reply = begin(request, answer);
-    if (request instanceof RpcRequests.AppendEntriesRequest append) {
-      lastTerm = append.getTerm();
-      if (reply == null) {
-        replica.received(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
-      }
+    if (request instanceof RpcRequests.AppendEntriesRequest append && reply == null) {
+      replica.received(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
     }
     monitor.observe(request, reply);
     if (reply != null) {

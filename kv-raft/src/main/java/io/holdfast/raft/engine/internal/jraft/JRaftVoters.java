@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Learners are not used, because JRaft keeps a promoted learner's replicator in learner mode and
  * then stops it. A new node instead catches up before the configuration change starts.
  */
-public record JRaftVoters(Node node, PeerLink link, VoteFile vote) implements Voters {
+public record JRaftVoters(Node node, PeerLink link, VoteFile vote, SoleVoter configurations)
+    implements Voters {
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(1);
 
   @Override
@@ -43,6 +44,11 @@ public record JRaftVoters(Node node, PeerLink link, VoteFile vote) implements Vo
     } catch (IllegalStateException notLeading) {
       return Set.of();
     }
+  }
+
+  @Override
+  public Set<Member> logged() {
+    return node.getNodeState() == State.STATE_LEADER ? configurations.latest() : Set.of();
   }
 
   @Override

@@ -30,6 +30,7 @@ public final class SoleVoter {
   private final PeerId self;
   private final Consumer<Set<Member>> onVoters;
   private volatile boolean alone = true;
+  private volatile Set<Member> latest = Set.of();
 
   SoleVoter(PeerId self, Consumer<Set<Member>> onVoters) {
     this.self = self;
@@ -59,12 +60,20 @@ public final class SoleVoter {
     if (!single || (before != null && !before.isEmpty())) {
       alone = false;
     }
-    onVoters.accept(
-        Stream.of(voters, before)
-            .filter(Objects::nonNull)
-            .flatMap(List::stream)
-            .map(each -> Member.at(each.getEndpoint()))
-            .collect(Collectors.toUnmodifiableSet()));
+    latest = members(Stream.ofNullable(voters));
+    onVoters.accept(members(Stream.of(voters, before).filter(Objects::nonNull)));
+  }
+
+  private static Set<Member> members(Stream<List<PeerId>> lists) {
+    return lists
+        .flatMap(List::stream)
+        .map(each -> Member.at(each.getEndpoint()))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the new voters of the latest configuration seen. */
+  Set<Member> latest() {
+    return latest;
   }
 
   public boolean isSoleVoter() {

@@ -15,6 +15,8 @@ public final class JRaftProtobuf {
    * before loading those classes.
    */
   public static void quiet() {
+    // Every way into JRaft passes here first.
+    JRaftBuffers.disablePool();
     if (System.getProperty(SILENCE) == null) {
       System.setProperty(SILENCE, "true");
     }

@@ -18,6 +18,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.LogText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,5 +238,19 @@ class FailOverTest {
     held.get(LONG.toSeconds(), TimeUnit.SECONDS);
     read.get(LONG.toSeconds(), TimeUnit.SECONDS);
     assertTrue(alone.get("held").isPresent());
+  }
+
+  @Test
+  void shouldLogNoErrorWhenTheLeaderIsRestarted() throws Exception {
+    int leader = nodes.leader();
+    var bucket = TestCluster.once(() -> nodes.store(1 + leader % 3).bucket("B"));
+    try (var log = new LogText()) {
+      nodes.stop(leader);
+      TestCluster.putOrFind(bucket, "k", "v");
+      open("n" + leader);
+
+      assertTrue(TestCluster.once(() -> nodes.store(leader).bucket("B").get("k")).isPresent());
+      assertEquals(0, log.lines("ERROR"), log::all);
+    }
   }
 }

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class LinkRpcClient implements RpcClient {
 
   private PeerLink link = new NoPeers();
   private LongPredicate resigned = term -> false;
+  private BooleanSupplier leader = () -> false;
 
   /** JRaft would use the shortened election timeout, which a distant node could never meet. */
   private long voteTimeoutMillis;
@@ -34,6 +36,7 @@ final class LinkRpcClient implements RpcClient {
     if (options instanceof LinkedNodeOptions linked) {
       link = linked.link();
       resigned = linked::hasResigned;
+      leader = linked::isLeader;
       voteTimeoutMillis = (long) ELECTION_TIMEOUTS_PER_VOTE * linked.fullTimeoutMs();
       return true;
     }
@@ -45,14 +48,18 @@ final class LinkRpcClient implements RpcClient {
     link.close();
   }
 
+  /**
+   * A leader counts every peer as connected. JRaft then treats a node that is down at the election
+   * like one that fails later, and logs no error for it.
+   */
   @Override
   public boolean checkConnection(Endpoint endpoint) {
-    return link.isConnected(endpoint);
+    return link.isConnected(endpoint) || leader.getAsBoolean();
   }
 
   @Override
   public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-    return link.isConnected(endpoint);
+    return checkConnection(endpoint);
   }
 
   @Override

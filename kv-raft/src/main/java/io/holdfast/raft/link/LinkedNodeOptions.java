@@ -15,6 +15,7 @@ public final class LinkedNodeOptions extends NodeOptions {
   private final PeerLink link;
   private volatile BooleanSupplier leaderGone = () -> false;
   private volatile BooleanSupplier candidate = () -> false;
+  private volatile BooleanSupplier leader = () -> false;
   private volatile IntSupplier voteMillis = () -> 0;
   private final AtomicLong resignedTerm = new AtomicLong();
   private boolean configured;
@@ -36,6 +37,11 @@ public final class LinkedNodeOptions extends NodeOptions {
     node.resetElectionTimeoutMs(fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR);
     leaderGone = () -> node.getNodeState() == State.STATE_FOLLOWER && gone.getAsBoolean();
     candidate = () -> node.getNodeState() == State.STATE_CANDIDATE;
+    leader = () -> node.getNodeState() == State.STATE_LEADER;
+  }
+
+  boolean isLeader() {
+    return leader.getAsBoolean();
   }
 
   /** Returns whether the node that was passed to {@link #electEarlyIf} is waiting for votes. */

@@ -158,15 +158,20 @@ final class RemoteWatch implements Watch {
     bucketState = found;
     long seen = position.revision();
     if (position.update(found)) {
+      boolean replaced = position.incarnation() != found.incarnation();
       relisted = true;
       position.relist(found);
       manager.events().resynced();
-      log.info(
-          "Resyncing the watch of bucket '{}': history after revision {} is unavailable "
-              + "(the bucket is at {})",
-          bucket,
-          seen,
-          found.lastRevision());
+      if (replaced) {
+        log.info("Resyncing the watch of bucket '{}', which was recreated or restored", bucket);
+      } else {
+        log.info(
+            "Resyncing the watch of bucket '{}': history after revision {} is unavailable "
+                + "(the bucket is at {})",
+            bucket,
+            seen,
+            found.lastRevision());
+      }
       notifyListener(
           "a resync event",
           () -> listener.onResync(new CompactedException(bucket, Math.max(1, found.traceFloor()))));
@@ -244,9 +249,7 @@ final class RemoteWatch implements Watch {
       return;
     }
     if (position.needsResync(found)) {
-      log.info(
-          "Restarting the watch of bucket '{}': the bucket was recreated or lost history", bucket);
-      restart();
+      restart(); // It resyncs, and logs why.
       return;
     }
     failures = 0;

@@ -24,4 +24,13 @@ public interface RequestService {
    * @param reply sends the response
    */
   void handle(Request request, Reply reply);
+
+  /**
+   * Takes note of a message that the client may not publish, on an event loop and in publish order.
+   * The client has had its error, so the message must get no response and have no effect.
+   *
+   * @param request the message
+   * @param reply gives access to the client's chain of writes
+   */
+  default void denied(Request request, Reply reply) {}
 }

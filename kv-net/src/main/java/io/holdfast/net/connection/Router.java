@@ -128,17 +128,30 @@ public final class Router {
     throttle(from, message, interest);
     RequestService service = serviceOf(message.subject());
     if (service != null) {
-      var request =
-          new Request(
-              message.subject(),
-              Headers.ofBlock(message.headers()),
-              message.payload(),
-              permissions,
-              from.client());
-      service.handle(request, new RoutedReply(this, from, message, !interest.isEmpty()));
+      service.handle(
+          request(from, message, permissions),
+          new RoutedReply(this, from, message, !interest.isEmpty()));
     } else if (interest.isEmpty()) {
       noResponders(from, message);
     }
+  }
+
+  /** Reports a message that its sender may not publish. */
+  void denied(Connection from, Message message, Permissions permissions) {
+    RequestService service = serviceOf(message.subject());
+    if (service != null) {
+      service.denied(
+          request(from, message, permissions), new RoutedReply(this, from, message, false));
+    }
+  }
+
+  private static Request request(Connection from, Message message, Permissions permissions) {
+    return new Request(
+        message.subject(),
+        Headers.ofBlock(message.headers()),
+        message.payload(),
+        permissions,
+        from.client());
   }
 
   /**

@@ -161,6 +161,7 @@ final class Session {
               : "Permissions Violation for Publish to \"" + message.subject() + "\"";
       if (violation != null) {
         deny(violation);
+        router.denied(connection, message, permissions);
         return;
       }
     }

@@ -94,6 +94,24 @@ public final class ExtensionService implements RequestService {
             (body, failure) -> reply.send(failure == null ? body : refusal(request, failure)));
   }
 
+  @Override
+  public void denied(Request request, Reply reply) {
+    if (ExtensionSubject.parse(request.subject())
+        .filter(each -> each.verb() == ExtensionSubject.Verb.TXN)
+        .isPresent()) {
+      try {
+        var unused = sender(JsonFields.parse(request.payload()), reply);
+      } catch (MalformedJsonException | InvalidArgumentException malformed) {
+        // It belongs to no chain.
+      }
+    }
+  }
+
+  /** Appends a transaction to its client's chain of writes. */
+  private static Sender sender(JsonFields fields, Reply reply) {
+    return reply.sender(TxnRequest.id(fields), fields.number("after", -1));
+  }
+
   private CompletionStage<Bytes> answer(ExtensionSubject subject, Request request, Reply reply) {
     try {
       var fields = JsonFields.parse(request.payload());
@@ -108,11 +126,12 @@ public final class ExtensionService implements RequestService {
       return switch (subject.verb()) {
         case INFO -> CompletableFuture.completedFuture(info());
         case TXN -> {
+          // First, because a write that is refused for good must not break its chain.
+          Sender sender = sender(fields, reply);
           var txn = TxnRequest.read(fields);
           if (authorizer != null) {
             authorizer.checkTransaction(txn.transaction());
           }
-          Sender sender = reply.sender(txn.id(), fields.number("after", -1));
           yield reply.trackWrite(writes.transact(bucket, txn, request.client(), sender));
         }
         case STATUS -> {

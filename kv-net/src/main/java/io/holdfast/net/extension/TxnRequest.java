@@ -39,12 +39,18 @@ public record TxnRequest(Transaction transaction, MessageId id, long timeoutMill
         fields.objects("conditions").stream().map(ConditionJson::read).toList();
     List<Operation> operations =
         fields.objects("operations").stream().map(OperationJson::read).toList();
-    MessageId id =
-        fields.optionalText("request").<MessageId>map(RequestNumber::parse).orElse(MessageId.NONE);
+    MessageId id = id(fields);
     long timeoutMillis = fields.number("timeout_ms", 0);
     if (timeoutMillis < 0) {
       throw fields.wrong("timeout_ms", "0 or positive");
     }
     return new TxnRequest(new Transaction(conditions, operations), id, timeoutMillis);
+  }
+
+  static MessageId id(JsonFields fields) {
+    return fields
+        .optionalText("request")
+        .<MessageId>map(RequestNumber::parse)
+        .orElse(MessageId.NONE);
   }
 }

@@ -88,7 +88,29 @@ public final class PublishService implements RequestService {
         }
       }
     } catch (ApiError e) {
+      // A client retries a write to a missing bucket.
+      if (store.view().bucket(name.bucket()) != null) {
+        skip(request, reply);
+      }
       refuse(name, e, reply);
+    }
+  }
+
+  @Override
+  public void denied(Request request, Reply reply) {
+    skip(request, reply);
+  }
+
+  /** Keeps a write that is refused for good from breaking its chain. */
+  private static void skip(Request request, Reply reply) {
+    if (request.headers().isEmpty()) {
+      return;
+    }
+    try {
+      PublishHeaders headers = PublishHeaders.parse(request.headers());
+      var unused = reply.sender(headers.messageId(), after(headers));
+    } catch (ApiError malformed) {
+      // It belongs to no chain.
     }
   }
 

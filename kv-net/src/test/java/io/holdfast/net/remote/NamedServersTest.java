@@ -118,7 +118,7 @@ class NamedServersTest {
         named.stop();
 
         assertThrows(HoldfastException.class, store::buckets);
-        assertEquals(1, log.lines("TLS handshake with tls://127.0.0.1:" + told.port()), log.all());
+        assertEquals(1, log.lines(told.port() + ": the TLS handshake failed"), log.all());
       }
     }
   }

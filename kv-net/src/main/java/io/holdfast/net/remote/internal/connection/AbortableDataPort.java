@@ -6,13 +6,13 @@ import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +32,12 @@ public final class AbortableDataPort extends SocketDataPort {
     /** Receives the server's first line before the client sends anything, and may refuse it. */
     void greeted(String line) throws IOException;
 
-    void handshakeFailed(SSLException failure);
+    void handshakeStarted();
 
-    /** Called on the reading thread when the socket has closed. */
-    void endOfInput();
+    void handshakeCompleted(boolean sentCertificate);
+
+    /** Called on the reading thread when the socket has closed or the TLS handshake has failed. */
+    void endOfInput(IOException cause);
   }
 
   /** Far above the size of any greeting. */
@@ -75,15 +77,14 @@ public final class AbortableDataPort extends SocketDataPort {
                 .createSocket(socket, endpoint.url().host(), port, true);
     secure.setUseClientMode(true);
     acceptAlias(secure, endpoint.alias());
+    owner.handshakeStarted();
     try {
       secure.startHandshake();
-    } catch (SSLException e) {
-      // A connection that merely broke says nothing about the certificate.
-      if (!aborted && !(e.getCause() instanceof IOException)) {
-        owner.handshakeFailed(e);
-      }
+    } catch (IOException e) {
+      owner.endOfInput(e);
       throw e;
     }
+    owner.handshakeCompleted(secure.getSession().getLocalCertificates() != null);
     socket = secure;
     in = secure.getInputStream();
     out = secure.getOutputStream();
@@ -107,18 +108,20 @@ public final class AbortableDataPort extends SocketDataPort {
   @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread reads at a time
   public int read(byte[] buffer, int offset, int length) throws IOException {
-    int count = -1;
+    int count;
     try {
       // An abort can precede the creation of the socket.
       count = aborted ? -1 : super.read(buffer, offset, length);
-      received += Math.max(0, count);
-      readGreeting(buffer, offset, count);
-      return count;
-    } finally {
-      if (count < 0 && owner != null) {
-        owner.endOfInput();
-      }
+    } catch (IOException e) {
+      requireNonNull(owner).endOfInput(e);
+      throw e;
     }
+    if (count < 0) {
+      requireNonNull(owner).endOfInput(new EOFException());
+    }
+    received += Math.max(0, count);
+    readGreeting(buffer, offset, count);
+    return count;
   }
 
   private void readGreeting(byte[] buffer, int offset, int count) throws IOException {
@@ -131,6 +134,11 @@ public final class AbortableDataPort extends SocketDataPort {
       }
       line.write(buffer[offset + i]);
     }
+  }
+
+  /** Returns whether the socket was ever connected. Call on the thread that connected it. */
+  boolean wasConnected() {
+    return socket != null;
   }
 
   /** Returns the number of bytes read. */

@@ -31,6 +31,8 @@ final class ConnectRound<C extends ServerConnection> {
 
     void failed(C connection, Throwable failure);
 
+    void unresolved(ServerUrl url, AttemptFailedException failure);
+
     /** Called before each attempt, so that the owner can cancel a round that it no longer needs. */
     void cancelIfObsolete();
 
@@ -90,22 +92,33 @@ final class ConnectRound<C extends ServerConnection> {
   void start(List<ServerUrl> urls) {
     resolving.addAll(urls);
     for (ServerUrl url : urls) {
-      var timeout = context.after(context.timeout(), () -> resolved(url, null));
+      var timeout =
+          context.after(
+              context.timeout(),
+              () -> resolved(url, null, "could not be resolved in time, check the DNS"));
       context
           .factory()
           .resolve(url)
           .whenComplete(
               (addresses, failure) -> {
                 timeout.cancel();
-                context.mailbox().execute(() -> resolved(url, addresses));
+                context
+                    .mailbox()
+                    .execute(() -> resolved(url, addresses, "is unknown, check its spelling"));
               });
     }
     context.after(interval, this::begin);
   }
 
-  private void resolved(ServerUrl url, @Nullable List<String> addresses) {
+  private void resolved(ServerUrl url, @Nullable List<String> addresses, String otherwise) {
     if (cancelled || !resolving.remove(url)) {
       return;
+    }
+    if (addresses == null) {
+      owner.unresolved(
+          url,
+          new AttemptFailedException(
+              AttemptFailedException.Kind.UNAVAILABLE, "host '" + url.host() + "' " + otherwise));
     }
     for (String address : addresses == null ? List.<String>of() : addresses) {
       // Among servers of equal rank, the order is random.

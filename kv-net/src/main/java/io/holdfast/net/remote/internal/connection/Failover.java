@@ -10,7 +10,6 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import io.holdfast.net.remote.internal.connection.ServerSearch.Reason;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +62,7 @@ final class Failover<C extends ServerConnection>
   private volatile boolean connected;
   private volatile String refusal = "";
   private @Nullable Probe probe;
-  private @Nullable Throwable firstFailure;
+  private final FirstFailures firstFailures;
   private final Backoff deniedBackoff;
   private long nextProbeNanos;
 
@@ -82,6 +81,7 @@ final class Failover<C extends ServerConnection>
       Runnable onSwitch) {
     this.options = settings.options();
     this.onSwitch = onSwitch;
+    this.firstFailures = new FirstFailures(settings.redactedUrls());
     this.supervisor = new Supervisor("the connection to " + settings.redactedUrls(), scheduler);
     this.mailbox = supervisor.mailbox();
     this.servers = new KnownServers(settings.servers());
@@ -242,18 +242,21 @@ final class Failover<C extends ServerConnection>
   }
 
   @Override
-  public void attemptFailed(Throwable failure) {
+  public void attemptFailed(ServerUrl url, String address, Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     log.debug("A connection attempt failed: {}", cause.toString());
-    if (cause instanceof UnauthorisedException || cause instanceof UntrustedServerException) {
-      String text = String.valueOf(cause.getMessage());
+    boolean refused =
+        cause instanceof AttemptFailedException attempt
+            && attempt.kind() != AttemptFailedException.Kind.UNAVAILABLE;
+    if (refused || cause instanceof UnauthorisedException) {
+      String text = (refused ? url + ": " : "") + cause.getMessage();
       if (current != null && reported.size() < MAX_REPORTED && reported.add(text)) {
         log.warn("Cannot reconnect, will keep retrying: {}", text);
       }
       refusal = text;
     }
-    if (firstFailure == null || cause instanceof RuntimeException || cause instanceof Error) {
-      firstFailure = cause;
+    if (current == null) {
+      firstFailures.add(address, cause);
     }
   }
 
@@ -262,7 +265,7 @@ final class Failover<C extends ServerConnection>
     if (current != null) {
       first.complete(null);
     } else {
-      first.completeExceptionally(firstFailure == null ? new UnknownHostException() : firstFailure);
+      first.completeExceptionally(firstFailures.toException());
     }
   }
 

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +57,7 @@ final class JnatsConnection implements ServerConnection {
   private final JnatsConnector connector;
   private final Endpoint endpoint;
   private final HealthProbe health;
+  private final ConnectAttempt attempt;
   private final Duration replyTimeout;
   private final CompletableFuture<Health> opened = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -69,6 +69,7 @@ final class JnatsConnection implements ServerConnection {
   JnatsConnection(JnatsConnector connector, Endpoint endpoint) {
     this.connector = connector;
     this.endpoint = endpoint;
+    this.attempt = new ConnectAttempt(endpoint.url(), connector.settings());
     this.health = new HealthProbe(connector.threads());
     this.replyTimeout = connector.settings().options().requestTimeout().multipliedBy(2);
   }
@@ -110,10 +111,23 @@ final class JnatsConnection implements ServerConnection {
       opened.completeExceptionally(e);
     } catch (IOException | InterruptedException | RuntimeException e) {
       // The message of jnats may contain credentials.
-      opened.completeExceptionally(new IOException("cannot connect to " + endpoint.url()));
+      AbortableDataPort socket = port;
+      if (socket != null && socket.wasConnected()) {
+        inOrder(attempt::connected);
+      }
+      inOrder(() -> opened.completeExceptionally(attempt.failure()));
     }
     if (nats != null && (ended.get() || open == null)) {
       close(nats);
+    }
+  }
+
+  /** Runs {@code task} behind the events that jnats has reported so far. */
+  private void inOrder(Runnable task) {
+    try {
+      connector.events().execute(task);
+    } catch (RejectedExecutionException noThread) {
+      task.run();
     }
   }
 
@@ -257,16 +271,16 @@ final class JnatsConnection implements ServerConnection {
       socket.abort();
     }
     Open now = open;
-    Future<?> attempt = connecting;
+    Future<?> pending = connecting;
     if (now != null) {
       try {
         connector.threads().execute(() -> close(now.nats()));
       } catch (RejectedExecutionException noThread) {
         close(now.nats());
       }
-    } else if (attempt != null) {
+    } else if (pending != null) {
       // After a rejected login, jnats would wait for the whole connect timeout.
-      attempt.cancel(true);
+      pending.cancel(true);
     }
   }
 
@@ -314,41 +328,42 @@ final class JnatsConnection implements ServerConnection {
 
     @Override
     public void greeted(String line) throws IOException {
+      inOrder(() -> attempt.greeted(line));
       identity = ServerIdentity.of(line);
       ServerIdentity cluster = endpoint.cluster();
       if (cluster != null && !cluster.admits(identity)) {
         var stranger =
-            new UntrustedServerException(
-                "the advertised server %s is not part of the cluster, so the client did not log in"
-                    .formatted(endpoint.url()));
+            new AttemptFailedException(
+                AttemptFailedException.Kind.UNTRUSTED_SERVER,
+                "the advertised server is not part of the cluster, so the client did not log in");
         opened.completeExceptionally(stranger);
         throw stranger;
       }
     }
 
     @Override
-    public void handshakeFailed(SSLException failure) {
-      String why =
-          Objects.requireNonNullElse(
-              ConnectDiagnostics.expiry(failure),
-              failure.getMessage() + "; check its certificate and the trusted CAs");
-      opened.completeExceptionally(
-          new UntrustedServerException(
-              "the TLS handshake with %s failed: %s".formatted(endpoint.url(), why)));
+    public void handshakeStarted() {
+      inOrder(attempt::handshakeStarted);
+    }
+
+    @Override
+    public void handshakeCompleted(boolean sentCertificate) {
+      inOrder(() -> attempt.handshakeCompleted(sentCertificate));
     }
 
     /** Reports the end behind the server's last error, which may explain it. */
     @Override
-    public void endOfInput() {
-      try {
-        connector.events().execute(this::closed);
-      } catch (RejectedExecutionException noThread) {
-        closed();
-      }
+    public void endOfInput(IOException cause) {
+      inOrder(
+          () -> {
+            attempt.connected();
+            attempt.failed(cause);
+            closed();
+          });
     }
 
     private void closed() {
-      opened.completeExceptionally(new IOException(endpoint.url() + " closed the connection"));
+      opened.completeExceptionally(attempt.failure());
       events.closed();
     }
 
@@ -370,6 +385,7 @@ final class JnatsConnection implements ServerConnection {
       boolean reported = open == null || error.contains("Permissions Violation for Publish to");
       log.atLevel(reported ? Level.DEBUG : Level.WARN)
           .log("The server at {} reported an error: {}", endpoint.url(), error);
+      attempt.serverError(error);
       if (login) {
         refused(error);
       } else if (REPLIES_DENIED.matcher(error).find()) {
@@ -383,6 +399,7 @@ final class JnatsConnection implements ServerConnection {
 
     @Override
     public void exceptionOccurred(Connection source, Exception failure) {
+      attempt.failed(failure);
       log.debug("Connection to {}: {}", endpoint.url(), failure.toString());
     }
   }

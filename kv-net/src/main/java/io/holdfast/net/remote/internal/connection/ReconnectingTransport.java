@@ -61,12 +61,8 @@ public final class ReconnectingTransport implements Transport {
       if (e.getCause() instanceof RuntimeException known) {
         throw known;
       }
-      throw new ConnectDiagnostics(
-              settings.servers(),
-              settings.options().connectTimeout(),
-              settings.tls().orElse(null),
-              settings.tlsFirst())
-          .explain();
+      throw new UnavailableException(
+          "cannot connect to %s: %s".formatted(settings.redactedUrls(), e.getCause()), e);
     }
   }
 

@@ -76,7 +76,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     /** Makes {@code next} the current connection. */
     void use(C next, Health health, Reason reason);
 
-    void attemptFailed(Throwable failure);
+    /** Reports a failure at {@code address}, which is one of {@code url} or else its host name. */
+    void attemptFailed(ServerUrl url, String address, Throwable failure);
 
     /** Reports that a search has ended without a result. One for an outage never does. */
     void searchFailed();
@@ -342,7 +343,12 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (connection.progress() > 0 && failure instanceof IOException) {
       handshakeBroke = true;
     }
-    client.attemptFailed(failure);
+    client.attemptFailed(connection.endpoint().url(), connection.endpoint().key(), failure);
+  }
+
+  @Override
+  public void unresolved(ServerUrl url, AttemptFailedException failure) {
+    client.attemptFailed(url, url.host(), failure);
   }
 
   @Override

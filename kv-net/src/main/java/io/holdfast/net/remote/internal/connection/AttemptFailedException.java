@@ -1,0 +1,28 @@
+package io.holdfast.net.remote.internal.connection;
+
+import java.io.IOException;
+
+/** Describes how one attempt to connect failed. The message never contains credentials. */
+final class AttemptFailedException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  enum Kind {
+    /** The next attempt may succeed. */
+    UNAVAILABLE,
+    /** The client did not log in, because it could not verify the server. */
+    UNTRUSTED_SERVER,
+    /** The server did not accept the client's certificate, or the lack of one. */
+    REJECTED_CLIENT
+  }
+
+  private final Kind kind;
+
+  AttemptFailedException(Kind kind, String reason) {
+    super(reason);
+    this.kind = kind;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+}

@@ -59,6 +59,25 @@ final class JobRunner {
   /** With jitter, jobs resume at most 1.5 times this long after the store recovers. */
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
+  /** How far the shutdown of this process has come. */
+  private enum Phase {
+    SCHEDULING,
+    /** No run starts, except one that is already recorded as begun. */
+    DRAINING,
+    /** No run starts, and the active one has been interrupted. */
+    HALTED
+  }
+
+  /** How far the removal of the job has come. A job can be removed in any phase. */
+  private enum Definition {
+    PRESENT,
+    /** The store may still show the schedule. */
+    WITHDRAWING,
+    /** The store shows no schedule, and the runner ends once it is idle. */
+    WITHDRAWN,
+    REMOVED
+  }
+
   private JobSpec job;
 
   /** When the job was defined here, until the store has been seen to have that schedule. */
@@ -86,20 +105,16 @@ final class JobRunner {
   private long stalledNanos;
 
   private boolean dirty;
-  private boolean draining;
-  private boolean halted;
+  private Phase phase = Phase.SCHEDULING;
+  private Definition definition = Definition.PRESENT;
 
   /** Whether a run may be recorded as begun without having started. */
   private boolean promised;
 
-  /** What to run once the job is idle and has given up its term, or has been removed. */
+  /** What to run once the job is idle and has given up its term. */
   private @Nullable Runnable whenHandedOver;
 
-  private @Nullable Runnable whenRemoved;
-
-  /** Whether the store may still show the schedule of this removed job. */
-  private boolean withdrawing;
-
+  private Runnable whenRemoved = () -> {};
   private Scheduler.Cancellation timer = () -> {};
 
   private @Nullable ActiveRun running;
@@ -175,7 +190,7 @@ final class JobRunner {
   /** Stops the job once the active run has ended and been recorded. */
   void remove(Runnable afterwards) {
     whenRemoved = afterwards;
-    withdrawing = true;
+    definition = Definition.WITHDRAWING;
     poll();
   }
 
@@ -183,14 +198,13 @@ final class JobRunner {
   void redefine(JobSpec changed, Instant time) {
     added = time;
     job = changed;
-    whenRemoved = null;
-    withdrawing = false;
+    definition = Definition.PRESENT;
     wake();
   }
 
   /** Returns the definition, or null if the job is being removed. */
   @Nullable JobSpec definition() {
-    return whenRemoved == null ? job : null;
+    return definition == Definition.PRESENT ? job : null;
   }
 
   /** Returns when the job was added, or null if the store has had its schedule since. */
@@ -244,7 +258,7 @@ final class JobRunner {
 
   /** Stops starting runs. The future completes once the active run has ended and been recorded. */
   CompletableFuture<Void> drain(Locks locks) {
-    if (!draining && running != null && term != null && !term.spread()) {
+    if (phase == Phase.SCHEDULING && running != null && term != null && !term.spread()) {
       JobTerm leading = term;
       var request = locks.mutex(JobState.drainLock(job.name())).acquireAsync(DRAIN_LOCK_TIMEOUT);
       var unusedGrant = request.thenAccept(held -> mailbox.run(() -> detach(leading, held)));
@@ -252,7 +266,7 @@ final class JobRunner {
     }
     // A leader's run could not get its drain lock any more.
     promised &= term != null && term.spread();
-    draining = true;
+    phase = phase == Phase.HALTED ? phase : Phase.DRAINING;
     poll();
     return idle;
   }
@@ -275,13 +289,17 @@ final class JobRunner {
   }
 
   private boolean isStopping() {
-    return draining || whenHandedOver != null || whenRemoved != null;
+    return phase != Phase.SCHEDULING || whenHandedOver != null || isBeingRemoved();
+  }
+
+  private boolean isBeingRemoved() {
+    return definition == Definition.WITHDRAWING || definition == Definition.WITHDRAWN;
   }
 
   /** Completes a pending hand-over, removal or drain, now that the job is idle. */
   private void settle() {
     slots.release(this);
-    if (whenHandedOver != null || whenRemoved != null) {
+    if (whenHandedOver != null || isBeingRemoved()) {
       term = null;
       timer.cancel();
     }
@@ -289,12 +307,12 @@ final class JobRunner {
       whenHandedOver.run();
       whenHandedOver = null;
     }
-    if (whenRemoved != null) {
+    if (isBeingRemoved()) {
       whenRemoved.run();
-      whenRemoved = null;
+      definition = Definition.REMOVED;
       events.removed();
     }
-    if (draining) {
+    if (phase != Phase.SCHEDULING) {
       if (drainLock != null) {
         var unused = drainLock.releaseAsync();
       }
@@ -303,9 +321,9 @@ final class JobRunner {
     }
   }
 
-  /** Interrupts the active run, and starts no more. */
+  /** Interrupts the active run of a draining runner, and starts no more. */
   void halt() {
-    halted = true;
+    phase = Phase.HALTED;
     interrupt();
   }
 
@@ -320,7 +338,8 @@ final class JobRunner {
     if (requestInFlight) {
       return;
     }
-    boolean busy = running != null || unrecorded != null || promised || withdrawing;
+    boolean busy =
+        running != null || unrecorded != null || promised || definition == Definition.WITHDRAWING;
     if (now == null || (isStopping() && !busy)) {
       if (running == null) {
         settle();
@@ -351,7 +370,7 @@ final class JobRunner {
     Instant time = scheduler.clock().wallTime();
     var step = new Planner(job, now.epoch(), owner, added).next(state, time);
     boolean recorded = step instanceof Planner.Step.Start;
-    boolean keepsPromise = promised && recorded && !halted && !state.hasRival(true);
+    boolean keepsPromise = promised && recorded && phase != Phase.HALTED && !state.hasRival(true);
     promised = false;
     if (isStopping() && !keepsPromise) {
       withdraw(now, state);
@@ -371,8 +390,10 @@ final class JobRunner {
 
   /** Stores that a removed job has no schedule, so that it is not reported as overdue. */
   private void withdraw(JobTerm now, JobState state) {
-    withdrawing &= state.isKnown() && !state.isRemoved();
-    if (withdrawing) {
+    if (definition == Definition.WITHDRAWING && (!state.isKnown() || state.isRemoved())) {
+      definition = Definition.WITHDRAWN;
+    }
+    if (definition == Definition.WITHDRAWING) {
       commit(now, state.remove(), 0);
     } else {
       poll();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a thread can do after it has lost a lock that it took through a {@code Lock} view. */
+/** Tests a thread that has lost a lock that it took through a {@code Lock} view. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // Several tests are about a missing unlock.
 class LostViewTest {

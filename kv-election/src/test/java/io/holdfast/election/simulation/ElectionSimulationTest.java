@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many seeded schedules: {@code -Dholdfast.schedules=N} for more of them, {@code -Dholdfast.seed=S}
- * for a single one. Each is confined to one thread; several run beside each other.
+ * Runs the election and partition simulations with many seeds. {@code -Dholdfast.schedules=N} sets
+ * their number, and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G31")
 class ElectionSimulationTest {
@@ -39,6 +39,7 @@ class ElectionSimulationTest {
 
   @Test
   @Tag("G50")
+  @Tag("extended")
   void shouldRunOrReportEveryPartitionBesideBadWorkers() throws IOException {
     check(BadDeploymentSimulation::run, SCHEDULES / 2);
   }

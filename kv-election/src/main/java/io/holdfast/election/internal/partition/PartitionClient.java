@@ -55,6 +55,7 @@ public final class PartitionClient implements Partitions {
   private final Map<String, WorkerListener> listeners = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private volatile boolean draining;
+  private volatile boolean ended;
 
   /**
    * Creates a client.
@@ -200,7 +201,12 @@ public final class PartitionClient implements Partitions {
     ended();
   }
 
+  boolean hasEnded() {
+    return ended;
+  }
+
   private void ended() {
+    ended = true;
     listeners.values().forEach(WorkerListener::close);
     afterClose.run();
   }

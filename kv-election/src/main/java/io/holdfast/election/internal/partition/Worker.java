@@ -322,7 +322,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     forEachCandidacy(Supervisor.Client::check);
     advance();
     findSuccessors();
-    if (!closing || !claims.isEmpty()) {
+    if (!closing || (!claims.isEmpty() && !client.hasEnded())) {
       publishNotes();
     }
   }

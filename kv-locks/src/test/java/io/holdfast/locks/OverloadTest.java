@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** More callers than a lock or a store can serve, behind a fixed round trip. */
+/** Tests more callers than a lock or a store can serve, with a fixed round trip. */
 @Tag("G35")
 @Tag("extended")
 class OverloadTest {
@@ -226,6 +226,23 @@ class OverloadTest {
     arrive(1_000, 4, i -> call(Recipe.MUTEX, clients.get(i % 4), exit, i));
 
     assertEquals(IntStream.range(0, 20).boxed().toList(), order);
+  }
+
+  @Test
+  void shouldServeALightlyLoadedClientWhileAnotherOverloadsTheLock() {
+    var clients = clients(2, ROUND_TRIP);
+    var served = new ArrayList<Integer>();
+    for (int i = 0; i < 8; i++) {
+      int number = i;
+      world.time.schedule(
+          ofMillis(2_000 + 500 * i),
+          () ->
+              whenGranted(Recipe.MUTEX.tryAcquire(clients.get(1).locks, PATIENCE), served, number));
+    }
+
+    arrive(500, 7, i -> call(Recipe.MUTEX, clients.get(0), Exit.TIMEOUT, i));
+
+    assertEquals(8, served.size());
   }
 
   @Test

@@ -10,8 +10,10 @@ import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.Rollout;
 import io.holdfast.config.StagedChange;
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.KeyValueStore;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -48,11 +50,12 @@ final class StatusCommand implements Callable<Integer> {
   private int show(KeyValueStore store) throws InterruptedException {
     Fleet fleet = Fleet.of(store, bucket);
     Optional<StagedChange> staged = Rollout.on(store.bucket(bucket)).staged();
+    Map<String, List<String>> restarts = InstanceReports.needingRestart(store, bucket);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(Json.line(fields(fleet, staged)));
+      out.println(Json.line(fields(fleet, staged, restarts)));
     } else {
-      print(fleet, staged, out);
+      print(fleet, staged, restarts, out);
     }
     out.flush();
     if (staged.isPresent()) {
@@ -61,7 +64,11 @@ final class StatusCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private static void print(Fleet fleet, Optional<StagedChange> staged, PrintWriter out) {
+  private static void print(
+      Fleet fleet,
+      Optional<StagedChange> staged,
+      Map<String, List<String>> restarts,
+      PrintWriter out) {
     long current = fleet.instances().stream().filter(fleet::isCurrent).count();
     long refusing = fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count();
     out.println(
@@ -74,7 +81,13 @@ final class StatusCommand implements Callable<Integer> {
             + " instances up to date"
             + (refusing == 0
                 ? ""
-                : ", " + refusing + (refusing == 1 ? " rejects a value" : " reject a value")));
+                : ", " + refusing + (refusing == 1 ? " rejects a value" : " reject a value"))
+            + (restarts.isEmpty()
+                ? ""
+                : ", "
+                    + restarts.size()
+                    + (restarts.size() == 1 ? " needs" : " need")
+                    + " a restart"));
     staged.ifPresent(change -> out.println(TerminalText.line(text(change))));
     for (InstanceReport each : fleet.instances()) {
       String status =
@@ -90,6 +103,10 @@ final class StatusCommand implements Callable<Integer> {
                   out.println(
                       TerminalText.line(
                           "  rejects revision " + why.revision() + ": " + why.reason())));
+      List<String> keys = restarts.get(each.instance().name());
+      if (keys != null) {
+        out.println(TerminalText.line("  needs a restart to apply " + String.join(", ", keys)));
+      }
     }
   }
 
@@ -110,11 +127,13 @@ final class StatusCommand implements Callable<Integer> {
     };
   }
 
-  private Map<String, Object> fields(Fleet fleet, Optional<StagedChange> staged) {
+  private Map<String, Object> fields(
+      Fleet fleet, Optional<StagedChange> staged, Map<String, List<String>> restarts) {
     var fields = new Fields();
     fields.put("bucket", bucket);
     fields.put("revision", fleet.revision());
-    fields.put("instances", fleet.instances().stream().map(StatusCommand::fields).toList());
+    fields.put(
+        "instances", fleet.instances().stream().map(each -> fields(each, restarts)).toList());
     staged.ifPresent(change -> fields.put("staged", fields(change)));
     return fields;
   }
@@ -131,7 +150,8 @@ final class StatusCommand implements Callable<Integer> {
     return fields;
   }
 
-  private static Map<String, Object> fields(InstanceReport each) {
+  private static Map<String, Object> fields(
+      InstanceReport each, Map<String, List<String>> restarts) {
     var fields = new Fields();
     fields.put("instance", each.instance().name());
     fields.put("labels", each.instance().labels());
@@ -144,6 +164,10 @@ final class StatusCommand implements Callable<Integer> {
             (name, why) ->
                 refusals.put(name, Map.of("revision", why.revision(), "reason", why.reason())));
     fields.put("refusals", refusals);
+    List<String> keys = restarts.get(each.instance().name());
+    if (keys != null) {
+      fields.put("needsRestart", keys);
+    }
     return fields;
   }
 }

@@ -14,6 +14,7 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -42,6 +43,7 @@ public final class InstanceReporter {
   private final Supplier<InstanceReport> report;
   private final Scheduler scheduler;
   private final Repeating poller;
+  private volatile List<String> needRestart = List.of();
   private volatile CompletableFuture<WriteResult> last =
       CompletableFuture.completedFuture(new WriteResult("", 0, true));
 
@@ -70,13 +72,18 @@ public final class InstanceReporter {
     poller.start();
   }
 
+  /** Adds keys to the following reports. They are no rejections, so they stop no rollout. */
+  public void needRestart(List<String> keys) {
+    needRestart = List.copyOf(keys);
+  }
+
   private void poll() {
     if (!last.isDone()) {
       return;
     }
     WriteResult before = last.join();
     InstanceReport current = report.get();
-    String now = InstanceReports.encode(current);
+    String now = InstanceReports.encode(current, needRestart);
     long nanos = scheduler.clock().nanos();
     if (!now.equals(before.text) || nanos - before.refreshNanos >= 0) {
       last =

@@ -12,8 +12,11 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Waiting;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +32,7 @@ public final class InstanceReports {
   private static final String LABEL = "label.";
   private static final String REFUSED = "refused.";
   private static final String ACCEPTED = "accepted.";
+  private static final String RESTART = "restart";
 
   private InstanceReports() {}
 
@@ -111,9 +115,29 @@ public final class InstanceReports {
     return new Rejection(Long.parseLong(text.substring(0, blank)), text.substring(blank + 1));
   }
 
-  /** Serializes a report for {@link #read}. */
-  static String encode(InstanceReport report) {
+  /** Reads, by instance name, the changed keys that take effect only after a restart. */
+  public static Map<String, List<String>> needingRestart(KeyValueStore store, String bucket)
+      throws InterruptedException {
+    var keys = new TreeMap<String, List<String>>();
+    try {
+      for (Entry report : Waiting.on(store.bucket(bucketName(bucket)).entriesAsync()).items()) {
+        String listed = PropertiesText.read(report.key(), report.value().utf8()).get(RESTART);
+        if (listed != null) {
+          keys.put(report.key(), List.of(listed.split(",", -1)));
+        }
+      }
+      return keys;
+    } catch (NotFoundException noReports) {
+      return Map.of();
+    }
+  }
+
+  /** Serializes a report for {@link #read} and {@link #needingRestart}. */
+  static String encode(InstanceReport report, List<String> needRestart) {
     var fields = new TreeMap<String, String>();
+    if (!needRestart.isEmpty()) {
+      fields.put(RESTART, String.join(",", needRestart));
+    }
     fields.put(REVISION, Long.toString(report.revision()));
     fields.put(STATE, report.state().name());
     fields.put(STAGED, Long.toString(report.staged()));

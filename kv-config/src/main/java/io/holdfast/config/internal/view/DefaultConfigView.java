@@ -335,6 +335,13 @@ public final class DefaultConfigView
     byName.forEach((name, why) -> events.rejected());
   }
 
+  /** Reports the keys whose change a framework could not apply, replacing its last report. */
+  public void reportNeedRestart(List<String> keys) {
+    if (reporter != null) {
+      reporter.needRestart(keys);
+    }
+  }
+
   private ListenerCall calls(String name) {
     return new ListenerCall("configuration '" + name + "'", scheduler.clock());
   }

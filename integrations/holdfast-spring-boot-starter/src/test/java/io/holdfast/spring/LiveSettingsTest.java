@@ -1,22 +1,24 @@
 package io.holdfast.spring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.Rollout;
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -26,9 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.convert.ConversionService;
@@ -56,10 +62,35 @@ class LiveSettingsTest {
     }
   }
 
+  @ConfigurationProperties("limits")
+  static class Limits {
+    private final Map<String, Integer> tenants = new HashMap<>();
+    private volatile int maxParallel = 8;
+
+    public int getMaxParallel() {
+      return maxParallel;
+    }
+
+    public void setMaxParallel(int maxParallel) {
+      this.maxParallel = maxParallel;
+    }
+
+    public Map<String, Integer> getTenants() {
+      return tenants;
+    }
+  }
+
+  @EnableConfigurationProperties(Limits.class)
+  @ImportAutoConfiguration({
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class
+  })
+  static class Rebinding {}
+
   @BeforeEach
   void startNode() throws Exception {
     node = HoldfastNode.builder().memory().listen(0).start();
-    bucket = node.store().createBucket(BucketConfig.of("shop"));
+    bucket = node.store().createBucket(BucketConfig.builder("shop").history(5).build());
     writer = ConfigWriter.on(bucket);
     writer.edit().put("mail.port", 25).commit();
   }
@@ -130,23 +161,19 @@ class LiveSettingsTest {
     Files.writeString(
         directory.resolve("application.properties"), "spring.config.import=holdfast:shop");
     Files.writeString(directory.resolve("application-live.properties"), "size=1");
-    var log = new ByteArrayOutputStream();
-    PrintStream original = System.err;
-    System.setErr(new PrintStream(log, true, UTF_8));
-    try (var context =
-        Applications.start(
-            Mailing.class,
-            Applications.url(node),
-            "spring.config.location=" + directory.toUri(),
-            "spring.profiles.active=live")) {
+    try (var log = new CapturedLog();
+        var context =
+            Applications.start(
+                Mailing.class,
+                Applications.url(node),
+                "spring.config.location=" + directory.toUri(),
+                "spring.profiles.active=live")) {
       writer.edit().put("size", 2).put("mail.port", 587).commit();
       for (String warning :
           new String[] {"'size' in bucket 'shop' has no effect", "needs a restart"}) {
-        Applications.await(warning, () -> log.toString(UTF_8).contains(warning));
+        Applications.await(warning, () -> log.count(warning) > 0);
       }
       assertEquals(25, context.getBean(Mail.class).port());
-    } finally {
-      System.setErr(original);
     }
   }
 
@@ -159,6 +186,83 @@ class LiveSettingsTest {
       assertEquals(Level.FINE, audit.getLevel());
       writer.edit().delete("logging.level.shop.audit").commit();
       Applications.await("the reset", () -> audit.getLevel() == null);
+    }
+  }
+
+  @Test
+  void shouldChangeTheLevelsOfLoggersAndGroupsWithoutSpringCloud() throws Exception {
+    Logger billing = Logger.getLogger("shop.billing");
+    Logger member = Logger.getLogger("shop.member");
+    var context =
+        start(Mailing.class, "logging.group.team=shop.member", "logging.level.shop.billing=error");
+    try (context) {
+      writer
+          .edit()
+          .put("logging.level.shop.billing", "debug")
+          .put("logging.level.team", "off")
+          .put("logging.level.shop.a", "loud")
+          .commit();
+      Applications.await(
+          "the levels",
+          () -> Level.FINE.equals(billing.getLevel()) && Level.OFF.equals(member.getLevel()));
+
+      writer.edit().delete("logging.level.shop.billing").commit();
+      Applications.await(
+          "the application's own level", () -> Level.SEVERE.equals(billing.getLevel()));
+    }
+  }
+
+  private void awaitRestartKeys(String... keys) throws Exception {
+    Eventually.until(
+        Duration.ofSeconds(20),
+        "a restart for " + List.of(keys),
+        () -> restartKeys().equals(List.of(keys)));
+  }
+
+  private List<String> restartKeys() throws InterruptedException {
+    return InstanceReports.needingRestart(node.store(), "shop").values().stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  @Test
+  void shouldReportAChangeThatABeanCannotFollowUntilItIsUndone() throws Exception {
+    var context = start(Mailing.class);
+    try (context) {
+      writer.edit().put("mail.port", 587).put("mail.unread", 1).commit();
+      awaitRestartKeys("mail.port");
+
+      writer.edit().put("mail.port", 25).commit();
+      awaitRestartKeys();
+    }
+  }
+
+  /** Spring Cloud 5.1 restores a default, and 4.3 does not. */
+  @Test
+  void shouldFollowARollbackOrReportIt() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var log = new CapturedLog();
+        var context = start(Rebinding.class)) {
+      Limits limits = context.getBean(Limits.class);
+      var changes = new Semaphore(0);
+      context.addApplicationListener(ApplicationListener.forPayload(event -> changes.release()));
+      writer.edit().put("limits.max-parallel", 500).put("limits.tenants.eu.west", 3).commit();
+      Applications.await("the change", () -> limits.getMaxParallel() == 500);
+      changes.acquire();
+      assertEquals(0, log.count("needs a restart"));
+
+      writer.rollBack(good);
+      changes.acquire();
+
+      var kept = new ArrayList<String>();
+      if (limits.getMaxParallel() != 8) {
+        kept.add("limits.max-parallel");
+      }
+      if (!limits.getTenants().isEmpty()) {
+        kept.add("limits.tenants.eu.west");
+      }
+      awaitRestartKeys(kept.toArray(String[]::new));
+      assertEquals(kept.size(), log.count("needs a restart"));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.internal.view.DefaultConfigView;
+import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.io.File;
 import java.util.List;
@@ -17,25 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.PropertySource;
-import org.springframework.util.ClassUtils;
 
 /** Lets only valid values of one bucket into the environment. Used by one thread at a time. */
 final class CheckedImport {
   private static final Logger log = LoggerFactory.getLogger(CheckedImport.class);
-  private static final String LOG_LEVEL = "logging.level.";
-  private static final boolean REBINDING =
-      ClassUtils.isPresent(
-          "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder",
-          CheckedImport.class.getClassLoader());
 
   private final BucketImport imported;
   private final ConfigView view;
   private final SettingsCheck check;
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
+  private final UnappliedKeys unapplied;
   private Map<String, Object> applied = Map.of();
   private Map<String, Object> seen = Map.of();
 
@@ -49,6 +44,7 @@ final class CheckedImport {
     this.view = view;
     this.check = check;
     this.context = context;
+    this.unapplied = new UnappliedKeys(imported.bucket, check, context.getBeanFactory());
     this.saved =
         directory == null
             ? null
@@ -96,12 +92,12 @@ final class CheckedImport {
         .findFirst();
   }
 
-  /** Applies the view's values, all or none, and returns the keys that changed. */
-  Set<String> update() {
+  /** Applies the view's values, all or none, and publishes the change. */
+  void update() {
     ConfigSnapshot snapshot = view.snapshot();
     Map<String, Object> values = BucketImport.valuesOf(snapshot);
     if (values.equals(seen)) {
-      return Set.of();
+      return;
     }
     seen = values;
     var problems = check.problems(imported, values);
@@ -111,16 +107,18 @@ final class CheckedImport {
     }
     report(problems, snapshot.revision());
     if (!problems.isEmpty()) {
-      return Set.of();
+      return;
     }
     Set<String> changed = apply(values);
     if (saved != null) {
       saved.write(values);
     }
     warnIfShadowed(changed);
-    warnIfStale(changed);
-    resetLogLevels(changed);
-    return changed;
+    changed.forEach(key -> LogLevels.apply(key, context));
+    if (!changed.isEmpty()) {
+      Runnable refresh = () -> context.publishEvent(new ConfigChangedEvent(bucket(), changed));
+      unapplied.around(changed, refresh, ((DefaultConfigView) view)::reportNeedRestart);
+    }
   }
 
   private Set<String> apply(Map<String, Object> values) {
@@ -157,33 +155,6 @@ final class CheckedImport {
           }
           break;
         }
-      }
-    }
-  }
-
-  private void warnIfStale(Set<String> keys) {
-    for (Target target : check.targets()) {
-      boolean mutable = target.fromFactory() || ClassUtils.hasConstructor(target.type());
-      List<String> read = keys.stream().filter(target::reads).toList();
-      if (!read.isEmpty() && !(REBINDING && mutable)) {
-        log.warn(
-            "{} changed in bucket '{}', but bean '{}' needs a restart to see that",
-            read,
-            bucket(),
-            target.bean());
-      }
-    }
-  }
-
-  /** Spring Cloud sets log levels, but leaves the level of a deleted key in effect. */
-  private void resetLogLevels(Set<String> keys) {
-    for (String key : keys) {
-      if (key.startsWith(LOG_LEVEL)
-          && !key.equalsIgnoreCase(LOG_LEVEL + "root")
-          && !context.getEnvironment().containsProperty(key)) {
-        context
-            .getBeanProvider(LoggingSystem.class)
-            .ifAvailable(system -> system.setLogLevel(key.substring(LOG_LEVEL.length()), null));
       }
     }
   }

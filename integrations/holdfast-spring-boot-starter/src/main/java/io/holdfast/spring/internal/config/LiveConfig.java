@@ -6,12 +6,10 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.Mailbox;
-import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,10 +135,7 @@ public final class LiveConfig
 
   private void update(CheckedImport imported) {
     if (running && view(imported.bucket()).state() != ConfigView.State.LOADING) {
-      Set<String> changed = imported.update();
-      if (!changed.isEmpty()) {
-        context.publishEvent(new ConfigChangedEvent(imported.bucket(), changed));
-      }
+      imported.update();
     }
   }
 

@@ -123,6 +123,23 @@ final class SettingsCheck {
     return problems;
   }
 
+  /** Returns an instance with the environment's values, or null if none can be created. */
+  @Nullable Object freshInstance(Target target) {
+    var environment = context.getEnvironment();
+    try {
+      return new Binder(
+              ConfigurationPropertySources.get(environment),
+              new PropertySourcesPlaceholdersResolver(environment),
+              conversion)
+          .bindOrCreate(
+              target.prefix,
+              Bindable.of(target.type),
+              new IgnoreTopLevelConverterNotFoundBindHandler());
+    } catch (BindException hasDependencies) {
+      return null;
+    }
+  }
+
   private BindHandler handler(Target target) {
     BindHandler plain = new IgnoreTopLevelConverterNotFoundBindHandler();
     Validator constraints =

@@ -1,0 +1,93 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Finds the changed keys that a properties bean has not followed: it has the same value as before
+ * the change, and would have another after a restart. Used by one thread at a time.
+ */
+final class UnappliedKeys {
+  private static final Logger log = LoggerFactory.getLogger(UnappliedKeys.class);
+
+  private record Value(Target target, String key, String text) {}
+
+  private final String bucket;
+  private final SettingsCheck check;
+  private final ConfigurableListableBeanFactory beans;
+  private List<String> unapplied = List.of();
+
+  UnappliedKeys(String bucket, SettingsCheck check, ConfigurableListableBeanFactory beans) {
+    this.bucket = bucket;
+    this.check = check;
+    this.beans = beans;
+  }
+
+  /** Runs the refresh for a change, and reports all keys that need a restart afterwards. */
+  void around(Set<String> changed, Runnable refresh, Consumer<List<String>> report) {
+    var keys = new TreeSet<>(changed);
+    keys.addAll(unapplied);
+    var before = new ArrayList<Value>();
+    for (Target target : check.targets()) {
+      for (String key : keys.stream().filter(target::reads).toList()) {
+        String text = read(target, key, bean(target));
+        if (text != null) {
+          before.add(new Value(target, key, text));
+        }
+      }
+    }
+    try {
+      refresh.run();
+    } finally {
+      report.accept(compare(before, changed));
+    }
+  }
+
+  private List<String> compare(List<Value> before, Set<String> changed) {
+    List<Value> kept = before.stream().filter(this::isOutdated).toList();
+    for (Value value : kept) {
+      if (changed.contains(value.key)) {
+        log.warn(
+            "'{}' changed in bucket '{}', but bean '{}' needs a restart to see that",
+            value.key,
+            bucket,
+            value.target.bean());
+      }
+    }
+    unapplied = kept.stream().map(Value::key).distinct().sorted().toList();
+    return unapplied;
+  }
+
+  private boolean isOutdated(Value old) {
+    if (!old.text.equals(read(old.target, old.key, bean(old.target)))) {
+      return false;
+    }
+    String fresh = read(old.target, old.key, check.freshInstance(old.target));
+    // Without a fresh instance, a value that stays the same is suspect, unless there is none.
+    return !old.text.equals(fresh == null ? PropertyReader.NO_VALUE : fresh);
+  }
+
+  /** Returns null for a bean that reads the new values when it is created. */
+  private @Nullable Object bean(Target target) {
+    Object bean = beans.containsSingleton(target.bean()) ? beans.getBean(target.bean()) : null;
+    return bean instanceof ScopedObject ? null : bean;
+  }
+
+  private static @Nullable String read(Target target, String key, @Nullable Object bean) {
+    try {
+      return bean == null ? null : PropertyReader.read(bean, target.prefix(), key);
+    } catch (RuntimeException e) {
+      log.debug("Cannot read '{}' from bean '{}'", key, target.bean(), e);
+      return null;
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+
+/** Collects what is logged until it is closed. */
+public final class CapturedLog implements AutoCloseable {
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private final PrintStream original = System.err;
+
+  public CapturedLog() {
+    System.setErr(new PrintStream(log, true, UTF_8));
+  }
+
+  /** Returns the number of lines that contain the text. */
+  public long count(String text) {
+    return log.toString(UTF_8).lines().filter(line -> line.contains(text)).count();
+  }
+
+  @Override
+  public void close() {
+    System.setErr(original);
+    original.print(log.toString(UTF_8));
+  }
+}

@@ -161,15 +161,7 @@ public final class FenceTable {
         JdbcFence.write(write, true);
       }
     } catch (SQLException e) {
-      if (e instanceof SQLTimeoutException
-          || FenceFailures.isTimeout(e.getSQLState(), e.getErrorCode(), dialect == Dialect.MYSQL)) {
-        throw new SQLTimeoutException(
-            FenceFailures.timedOut(resource), e.getSQLState(), e.getErrorCode(), e);
-      }
-      if (dialect == Dialect.MYSQL && e.getErrorCode() == FenceFailures.RECORD_CHANGED) {
-        throw new SQLTransactionRollbackException(FenceFailures.outdated(resource), "40001", e);
-      }
-      throw e;
+      throw FenceFailures.explain(e, resource, dialect == Dialect.MYSQL);
     }
   }
 }

@@ -10,10 +10,14 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.spring.CurrentTransaction;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,9 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.aop.framework.ProxyFactory;
 import reactor.core.publisher.Mono;
 
-/** Holds of one name from several buckets, beside instances that know only the named row. */
+/** Tests the fence for one name in several buckets, also with instances of earlier releases. */
 @Timeout(60)
 @Tag("extended")
 class BucketsTest {
@@ -133,6 +138,36 @@ class BucketsTest {
     writeAsOldInstance("holdfast.bucket:newer/" + name, new FencingToken(1, 5));
 
     assertEquals(write(access, newer, name), stored(name));
+  }
+
+  @Test
+  void shouldFenceARepeatedPollWithTwoStatements() throws Exception {
+    var statements = new AtomicInteger();
+    try (Hold hold = newer.mutex("poll").acquire(WAIT);
+        var real = Bank.SQL.getDataSource().getConnection()) {
+      var counting =
+          new ProxyFactory(
+              Connection.class,
+              (MethodInterceptor)
+                  call -> {
+                    if (call.getMethod().getName().endsWith("Statement")) {
+                      statements.incrementAndGet();
+                    }
+                    return call.getMethod().invoke(real, call.getArguments());
+                  });
+      real.setAutoCommit(false);
+      for (int poll = 0; poll < 2; poll++) {
+        statements.set(0);
+        FenceRows.of(hold).admit((Connection) counting.getProxy(), hold.token(), WAIT, false);
+        real.commit();
+      }
+
+      assertEquals(2, statements.get());
+      writeAsOldInstance("poll", shift(hold.token(), 1));
+      assertThrows(
+          StaleTokenException.class,
+          () -> FenceRows.of(hold).admit(real, hold.token(), WAIT, false));
+    }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.holdfast.locks.internal.fence;
 
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,16 @@ public final class FenceFailures {
   public static boolean isTimeout(@Nullable String sqlState, int errorCode, boolean mySql) {
     return (mySql && errorCode == MYSQL_LOCK_WAIT_TIMEOUT)
         || (sqlState != null && TIMEOUTS.contains(sqlState));
+  }
+
+  /** Returns the exception to throw for a failed statement on the fence table. */
+  public static SQLException explain(SQLException e, String resource, boolean mySql) {
+    if (e instanceof SQLTimeoutException || isTimeout(e.getSQLState(), e.getErrorCode(), mySql)) {
+      return new SQLTimeoutException(timedOut(resource), e.getSQLState(), e.getErrorCode(), e);
+    }
+    return mySql && e.getErrorCode() == RECORD_CHANGED
+        ? new SQLTransactionRollbackException(outdated(resource), "40001", e)
+        : e;
   }
 
   public static String timedOut(String resource) {

@@ -90,8 +90,17 @@ public record FenceRows(String name, String bucket, boolean isDefault) {
           throw stale;
         }
       }
-    } else if (isOwn(table.lock(name), table.lock(own()), token)) {
-      table.admit(name, token);
+    } else {
+      String product = connection.getMetaData().getDatabaseProductName();
+      var update = new SameBucketUpdate(connection, product, this, token, wait);
+      // On MySQL, a transaction that has read needs the full check of its snapshot.
+      if (update.isMySql() && !mayHaveRead && update.ofBothRows()) {
+        return;
+      }
+      boolean stored = !update.isMySql() && update.ofNamedRow();
+      if (!stored && isOwn(table.lock(name), table.lock(own()), token)) {
+        table.admit(name, token);
+      }
     }
     table.admit(own(), token);
   }

@@ -12,7 +12,7 @@ import org.springframework.core.annotation.AliasFor;
  * May be used as a meta-annotation.
  *
  * <p>The lock is acquired before the method's transaction begins. It is released when the method
- * has returned, a transaction of its caller has ended, and a {@link
+ * has returned, the database transactions that are active in it have ended, and a {@link
  * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. A method
  * that returns a {@code Mono} is always {@link #async}. Nested calls on one thread, or in one
  * {@code Mono}, share the lock. As with {@code @Transactional}, a call on {@code this} is not

@@ -5,6 +5,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.Applications;
+import io.holdfast.spring.LeadershipEvent;
 import io.r2dbc.pool.ConnectionPool;
 import io.r2dbc.pool.ConnectionPoolConfiguration;
 import io.r2dbc.spi.ConnectionFactories;
@@ -22,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -85,6 +87,10 @@ final class Bank {
   static class Beans {
     private static final int CONNECTIONS = 48;
 
+    /** Makes the application campaign before its first leader-only call. */
+    @EventListener
+    void elected(LeadershipEvent.Granted event) {}
+
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Retries retries() {
@@ -111,6 +117,10 @@ final class Bank {
               ("CREATE TABLE %s (id VARCHAR(99) PRIMARY KEY, points INT, stamps INT, wallet VARCHAR(99),"
                       + " secret VARCHAR(99), profile %s, account VARCHAR(99), version INT)")
                   .formatted(customers, H2 || MARIADB ? "JSON" : "JSONB"));
+        }
+        for (String table : Basket.TABLES) {
+          statement.execute("DROP TABLE IF EXISTS " + table.substring(0, table.indexOf(' ')));
+          statement.execute("CREATE TABLE " + table);
         }
         statement.execute(FenceTable.createStatement(connection));
       }

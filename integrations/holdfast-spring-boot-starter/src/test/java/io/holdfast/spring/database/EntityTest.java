@@ -2,12 +2,13 @@ package io.holdfast.spring.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.CurrentToken;
+import io.holdfast.spring.DistributedLock;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.math.BigDecimal;
@@ -22,9 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -70,52 +68,50 @@ class EntityTest {
     hold.lost().toCompletableFuture().join();
   }
 
-  @Test
-  void shouldRefuseToChangeAStaleEntity() {
-    Account loaded = account();
-    depositElsewhere();
-
-    var failure =
-        assertThrows(
-            OptimisticLockingFailureException.class,
-            () -> METHODS.fencedTransaction(name, () -> loaded.balance++));
-
-    assertTrue(failure.getMessage().contains("open-in-view"), failure.getMessage());
-    assertEquals(10, Bank.balance(name));
+  static class Checkout {
+    @DistributedLock("checkout")
+    public void pay() {}
   }
 
   @Test
-  void shouldRejectAStaleEntityWhenAQueryTriggersAFlush() {
-    Account loaded = account();
-    depositElsewhere();
-    Runnable work =
-        () -> {
-          loaded.balance++;
-          entities.createQuery("SELECT a.id FROM Account a", String.class).getResultList();
-        };
+  void shouldWarnOnceOfEntitiesThatNeitherTheLockNorAVersionProtects() {
+    Checkout checkout = Managers.bean(new Checkout());
+    var versioned = new Customer.Subscriber();
+    versioned.id = name;
+    METHODS.transaction(() -> entities.persist(versioned));
+    try (var log = new CapturedLog()) {
+      checkout.pay();
+      METHODS.locked(
+          "checkout",
+          () -> {
+            account();
+            checkout.pay();
+          });
+      assertEquals(0, log.count("Checkout.pay()"));
 
-    assertThrows(
-        OptimisticLockingFailureException.class, () -> METHODS.lockedTransaction(name, work));
+      checkout.pay();
+      checkout.pay();
 
-    assertEquals(10, Bank.balance(name));
+      assertEquals(
+          1,
+          log.count(
+              "Checkout.pay() was taken after Hibernate had loaded ["
+                  + Account.class.getName()
+                  + "]"));
+    }
   }
 
   @Test
-  void shouldNotCommitAStaleEntityIfTheCallerCatchesTheFailure() {
-    Account loaded = account();
-    depositElsewhere();
-    Runnable caller =
+  void shouldAllowAChangeAfterTheSameTransactionHasUpdatedTheRow() {
+    METHODS.transaction(
         () -> {
-          try {
-            METHODS.locked(name, () -> loaded.balance++);
-          } catch (OptimisticLockingFailureException expected) {
-            // The caller commits regardless.
-          }
-        };
+          Account loaded = account();
+          Bank.SQL.update("UPDATE account SET fee = 2 WHERE id = ?", name);
+          loaded.fee = new BigDecimal("2.00");
+          METHODS.lockedTransaction(name, () -> loaded.balance++);
+        });
 
-    assertThrows(RuntimeException.class, () -> METHODS.transaction(caller));
-
-    assertEquals(10, Bank.balance(name));
+    assertEquals(1, Bank.balance(name));
   }
 
   @Test
@@ -165,42 +161,6 @@ class EntityTest {
 
     assertEquals(
         1, Bank.SQL.queryForObject("SELECT points FROM guest WHERE id = ?", Integer.class, name));
-  }
-
-  @Test
-  void shouldNotCheckAnEntityAfterTheRelease() {
-    Account loaded = account();
-    METHODS.lockedTransaction(name, () -> {});
-    depositElsewhere();
-
-    METHODS.transaction(() -> loaded.balance = 5);
-
-    assertEquals(5, Bank.balance(name));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"city = 'Graz'", "fee = 0.01", "parent = id"})
-  void shouldRejectAnEntityUpdateIfAnyColumnChangedSinceLoading(String change) {
-    Bank.SQL.update("UPDATE account SET fee = 0 WHERE id = ?", name);
-    Account loaded = account();
-    Bank.SQL.update("UPDATE account SET " + change + " WHERE id = ?", name);
-
-    assertThrows(
-        OptimisticLockingFailureException.class,
-        () -> METHODS.fencedTransaction(name, () -> loaded.balance++));
-  }
-
-  @Test
-  void shouldRejectAStaleEntityInASecondFencedCallOfOneTransaction() {
-    Account loaded = account();
-    depositElsewhere();
-    Runnable caller =
-        () -> {
-          METHODS.fencedTransaction(name, () -> {});
-          METHODS.fencedTransaction(name, () -> loaded.balance++);
-        };
-
-    assertThrows(OptimisticLockingFailureException.class, () -> METHODS.transaction(caller));
   }
 
   @Test

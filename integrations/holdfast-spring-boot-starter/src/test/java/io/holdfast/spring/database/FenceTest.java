@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS;
+import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Hold;
@@ -27,8 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -154,15 +158,21 @@ class FenceTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldRejectAStaleToken(Access access) {
-    String name = "stale:" + access;
+  void shouldRejectATokenUntilTheRowOfAYoungerStoreIsRemovedAsAdvised(Access access) {
+    String name = "stale's:" + access;
     Bank.SQL.update(
         "INSERT INTO holdfast_fence VALUES (?, ?)",
         name,
         new FencingToken(Long.MAX_VALUE, 1).toString());
-    assertThrows(
-        StaleTokenException.class,
-        fenced(access, name, Mono.error(new AssertionError("the method ran")))::block);
+    String error =
+        assertThrows(
+                StaleTokenException.class,
+                fenced(access, name, Mono.error(new AssertionError("the method ran")))::block)
+            .getMessage();
+
+    assertTrue(error.contains("another store"), error);
+    Bank.SQL.update(error.substring(error.indexOf("DELETE FROM")));
+    fenced(access, name, Mono.empty()).block();
   }
 
   @ParameterizedTest
@@ -282,6 +292,52 @@ class FenceTest {
           METHODS.newTransaction(() -> METHODS.lockedTransaction("item", () -> {}));
           assertTrue(Bank.LOCKS.holderAsync("item").join().isEmpty());
         });
+  }
+
+  private static boolean isHeld(String lock) {
+    return Bank.LOCKS.holderAsync(lock).join().isPresent();
+  }
+
+  @Test
+  void shouldNotKeepALockForATransactionThatTheMethodSuspends() {
+    METHODS.transaction(
+        () -> {
+          METHODS.fencedNewTransaction("own-new", () -> {});
+          assertFalse(isHeld("own-new"));
+        });
+  }
+
+  @Test
+  void shouldNotKeepALockForAReactiveTransactionThatTheMethodSuspends() {
+    Mono<Void> call = REACTIVE.fencedNewTransaction("own-new-mono", Mono.empty());
+    Mono<Void> check =
+        Mono.fromFuture(() -> Bank.LOCKS.holderAsync("own-new-mono"))
+            .doOnNext(holder -> assertTrue(holder.isEmpty()))
+            .publishOn(Schedulers.boundedElastic())
+            .then();
+
+    Access.R2DBC.transaction(call.then(check)).block();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SYNCHRONIZATION_NEVER, SYNCHRONIZATION_ALWAYS})
+  @SuppressWarnings("serial")
+  void shouldNotKeepALockForAMessageTransaction(int synchronization) {
+    var subclass = new JmsTransactionManager(Managers.QUEUE.getConnectionFactory()) {};
+    subclass.setTransactionSynchronization(synchronization);
+    var listener = new TransactionTemplate(Managers.bean(subclass));
+    Scenario.CURRENT.set(new Scenario(Shape.ALL.get(0), Scenario.Annotation.NONE));
+    try {
+      listener.executeWithoutResult(
+          status -> {
+            METHODS.lockedTransaction("batch", () -> {});
+            assertFalse(isHeld("batch"));
+            METHODS.locked("batch", () -> {});
+            assertFalse(isHeld("batch"));
+          });
+    } finally {
+      Scenario.CURRENT.remove();
+    }
   }
 
   @Test

@@ -43,6 +43,12 @@ class ReactiveMethods {
     return work;
   }
 
+  @DistributedLock(name = "#{#name}", fenced = true)
+  @Transactional(propagation = Propagation.REQUIRES_NEW)
+  public Mono<Void> fencedNewTransaction(String name, Mono<Void> work) {
+    return work;
+  }
+
   /** {@link Bank.Retries} subscribes again, inside the lock and outside the transaction. */
   @DistributedLock(name = "#{#name}", fenced = true)
   @Transactional

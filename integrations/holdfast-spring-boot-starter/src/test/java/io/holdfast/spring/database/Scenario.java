@@ -69,6 +69,7 @@ final class Scenario {
   final List<String> trace = new CopyOnWriteArrayList<>();
   final AtomicInteger messages = new AtomicInteger();
   volatile boolean losesLock;
+  private final AtomicInteger requests = new AtomicInteger();
   private final Shape shape;
   private final Annotation annotation;
 
@@ -81,6 +82,7 @@ final class Scenario {
         .transaction(
             () -> {
               Bank.open(name);
+              Basket.insert(name, name);
               for (Customer customer : List.of(new Guest(), new Subscriber())) {
                 customer.id = name;
                 customer.account = Bank.ENTITIES.getReference(Account.class, name);
@@ -119,6 +121,7 @@ final class Scenario {
           Bank.balance(name),
           balance(Managers.SECOND_SQL),
           messages.get(),
+          entities.find(Basket.class, name).items,
           entities.find(Guest.class, name).total(),
           subscriber.total(),
           subscriber.version);
@@ -126,7 +129,7 @@ final class Scenario {
   }
 
   int total() {
-    return state().stream().limit(5).mapToInt(Integer::intValue).sum();
+    return state().stream().limit(6).mapToInt(Integer::intValue).sum();
   }
 
   void method(TransactionManager manager, Runnable body) {
@@ -135,14 +138,7 @@ final class Scenario {
 
   /** Calls the method under test. Without a manager, it is not transactional. */
   void method(TransactionManager manager, Propagation propagation, Runnable body) {
-    Methods methods = Managers.bean(new Methods());
-    if (manager != null) {
-      var declared = new MatchAlwaysTransactionAttributeSource();
-      declared.setTransactionAttribute(new DefaultTransactionAttribute(propagation.value()));
-      var proxy = (Advised) methods;
-      // @Transactional has this place, before the starter's innermost advice.
-      proxy.addAdvice(proxy.getAdvisorCount() - 1, new TransactionInterceptor(manager, declared));
-    }
+    Methods methods = methods(manager, propagation);
     Runnable work =
         () -> {
           note("started");
@@ -162,6 +158,43 @@ final class Scenario {
       throw e;
     }
     Access.JDBC.pause(REST_OF_REQUEST).block();
+  }
+
+  private static Methods methods(TransactionManager manager, Propagation propagation) {
+    Methods methods = Managers.bean(new Methods());
+    if (manager != null) {
+      var declared = new MatchAlwaysTransactionAttributeSource();
+      declared.setTransactionAttribute(new DefaultTransactionAttribute(propagation.value()));
+      var proxy = (Advised) methods;
+      // @Transactional has this place, before the starter's innermost advice.
+      proxy.addAdvice(proxy.getAdvisorCount() - 1, new TransactionInterceptor(manager, declared));
+    }
+    return methods;
+  }
+
+  /** Calls an empty method under a second lock. */
+  void otherMethod(TransactionManager manager, Propagation propagation) {
+    Methods methods = methods(manager, propagation);
+    if (annotation == Annotation.NONE) {
+      methods.plain(() -> {});
+    } else {
+      methods.locked(name + ":other", () -> {});
+    }
+    Access.JDBC.pause(REST_OF_REQUEST).block();
+  }
+
+  /**
+   * Calls the method under test and the other one, in an order that alternates between requests.
+   */
+  void bothMethods(TransactionManager manager, Propagation propagation, Runnable body) {
+    boolean otherFirst = requests.incrementAndGet() % 2 == 0;
+    if (otherFirst) {
+      otherMethod(manager, propagation);
+    }
+    method(manager, propagation, body);
+    if (!otherFirst) {
+      otherMethod(manager, propagation);
+    }
   }
 
   /** Returns a call of a method that increments the balance in an R2DBC transaction. */
@@ -250,5 +283,15 @@ final class Scenario {
 
   Subscriber subscriber() {
     return Bank.ENTITIES.find(Subscriber.class, name);
+  }
+
+  /** Returns the basket that all requests share. */
+  Basket basket() {
+    return Bank.ENTITIES.find(Basket.class, name);
+  }
+
+  /** Returns a basket that no other request uses. */
+  Basket ownBasket() {
+    return Bank.ENTITIES.find(Basket.class, Basket.insert(name));
   }
 }

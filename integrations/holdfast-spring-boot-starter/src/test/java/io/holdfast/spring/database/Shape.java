@@ -18,6 +18,7 @@ import static io.holdfast.spring.database.Shape.Trait.FAILS;
 import static io.holdfast.spring.database.Shape.Trait.NO_FENCE;
 import static io.holdfast.spring.database.Shape.Trait.OLD_ENTITY;
 import static io.holdfast.spring.database.Shape.Trait.OLD_SNAPSHOT;
+import static io.holdfast.spring.database.Shape.Trait.OLD_VERSION;
 import static org.springframework.transaction.annotation.Propagation.MANDATORY;
 import static org.springframework.transaction.annotation.Propagation.NESTED;
 import static org.springframework.transaction.annotation.Propagation.NEVER;
@@ -31,6 +32,7 @@ import static org.springframework.transaction.event.TransactionPhase.BEFORE_COMM
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.event.TransactionPhase;
@@ -44,8 +46,10 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     NO_FENCE,
     /** There is no transaction to fence or to roll back. */
     AUTO_COMMITS,
-    /** The entity was loaded before the lock, so a call may be refused. */
+    /** The method changes an entity from before the lock, so it is right only for one caller. */
     OLD_ENTITY,
+    /** That entity has a version, so Hibernate may refuse a call. */
+    OLD_VERSION,
     /** The caller's transaction has read before the lock, which matters on MariaDB. */
     OLD_SNAPSHOT,
     /** Every request fails, also without a lock. */
@@ -66,6 +70,9 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     routing();
     listeners();
     entities();
+    twoLocks();
+    mappings();
+    workAroundTheMethod();
     add("R2DBC", s -> s.reactiveMethod().block());
     add("R2DBC, joined", s -> Access.R2DBC.transaction(s.reactiveMethod()).block());
     add(
@@ -188,11 +195,11 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
   }
 
   private static void entities() {
-    field("plain", s -> s.guest().points++);
-    field("lazy", s -> s.guest().stamps++);
-    field("converted", s -> s.guest().wallet.coins++);
-    field("JSON", s -> s.guest().profile.visits++);
-    field("versioned", s -> s.subscriber().points++);
+    field("plain", OLD_ENTITY, s -> s.guest().points++);
+    field("lazy", OLD_ENTITY, s -> s.guest().stamps++);
+    field("converted", OLD_ENTITY, s -> s.guest().wallet.coins++);
+    field("JSON", OLD_ENTITY, s -> s.guest().profile.visits++);
+    field("versioned", OLD_VERSION, s -> s.subscriber().points++);
     add("versioned field", s -> s.method(JPA, () -> s.subscriber().points++));
     add("invalid entity", s -> s.method(JPA, () -> s.guest().points--), FAILS);
     add(
@@ -208,7 +215,151 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
         OLD_SNAPSHOT);
   }
 
-  private static void field(String kind, Consumer<Scenario> increment) {
+  private static void twoLocks() {
+    add("two locks under JMS", s -> s.in(JMS, () -> s.bothMethods(JDBC, REQUIRED, s::increment)));
+    add(
+        "two locks under JMS, JPA",
+        s -> s.in(JMS, () -> s.bothMethods(JPA, REQUIRED, () -> s.guest().points++)));
+    add(
+        "two locks, REQUIRES_NEW",
+        s -> s.in(JDBC, () -> s.bothMethods(JDBC, REQUIRES_NEW, s::increment)));
+    add(
+        "two locks, REQUIRES_NEW in JPA",
+        s -> s.in(JPA, () -> s.bothMethods(JPA, REQUIRES_NEW, () -> s.guest().points++)));
+    add(
+        "two locks, REQUIRES_NEW in JTA",
+        s -> s.in(JTA, () -> s.bothMethods(JTA, REQUIRES_NEW, () -> s.increment(JTA_SQL))),
+        NO_FENCE);
+    add(
+        "two locks, NOT_SUPPORTED",
+        s -> s.in(JDBC, () -> s.bothMethods(JDBC, NOT_SUPPORTED, s::increment)),
+        AUTO_COMMITS);
+    add(
+        "two locks in one transaction",
+        s ->
+            s.in(
+                JPA,
+                () -> {
+                  s.otherMethod(JPA, REQUIRED);
+                  s.method(JPA, () -> s.guest().points++);
+                }));
+    add(
+        "two locks, entity loaded between them",
+        s ->
+            s.openInView(
+                () -> {
+                  s.otherMethod(JPA, REQUIRED);
+                  s.basket();
+                  s.method(JPA, () -> s.basket().items++);
+                }),
+        OLD_ENTITY);
+    add(
+        "JDBC's REQUIRES_NEW, writing through the caller's JPA",
+        s -> s.in(JPA, () -> s.method(JDBC, REQUIRES_NEW, () -> s.guest().points++)),
+        NO_FENCE);
+  }
+
+  /** No other request changes these baskets, so no call may be refused. */
+  private static void mappings() {
+    ownEntity("eager set", Scenario::ownBasket, basket -> basket.items++);
+    ownEntity(
+        "new cascaded child", Scenario::ownBasket, basket -> basket.payment = new Basket.Payment());
+    ownEntity(
+        "rounded double",
+        s -> saved(s, basket -> basket.price = 1.0 / 3),
+        basket -> basket.items++);
+    ownEntity(
+        "column transformer",
+        s -> saved(s, basket -> basket.code = "abc"),
+        basket -> basket.items++);
+    ownEntity(
+        "column default",
+        s -> {
+          var basket = new Basket();
+          s.in(JPA, () -> Bank.ENTITIES.persist(basket));
+          return basket;
+        },
+        basket -> basket.items++);
+  }
+
+  private static Basket saved(Scenario s, Consumer<Basket> change) {
+    Basket basket = s.ownBasket();
+    s.in(JPA, () -> change.accept(basket));
+    return basket;
+  }
+
+  private static void ownEntity(
+      String kind, Function<Scenario, Basket> load, Consumer<Basket> change) {
+    add(
+        kind + ", open-in-view",
+        s ->
+            s.openInView(
+                () -> {
+                  Basket basket = load.apply(s);
+                  s.method(
+                      JPA,
+                      () -> {
+                        change.accept(basket);
+                        s.guest().points++;
+                      });
+                }));
+  }
+
+  private static void workAroundTheMethod() {
+    add(
+        "new cascaded child after the method",
+        s ->
+            s.in(
+                JPA,
+                () -> {
+                  Basket basket = s.ownBasket();
+                  s.method(JPA, () -> s.guest().points++);
+                  basket.payment = new Basket.Payment();
+                }),
+        OLD_SNAPSHOT);
+    add(
+        "other entity changed after the method",
+        s ->
+            s.in(
+                JPA,
+                () -> {
+                  Basket shared = s.basket();
+                  s.method(JPA, () -> s.guest().points++);
+                  shared.seen = System.nanoTime();
+                }),
+        OLD_SNAPSHOT);
+    add(
+        "other entity changed before the method, which flushes it",
+        s ->
+            s.in(
+                JPA,
+                () -> {
+                  s.basket().seen = System.nanoTime();
+                  s.method(
+                      JPA,
+                      () -> {
+                        Bank.ENTITIES
+                            .createQuery("SELECT p.id FROM Payment p WHERE p.id = ''", String.class)
+                            .getResultList();
+                        s.guest().points++;
+                        Bank.ENTITIES.flush();
+                      });
+                }),
+        OLD_SNAPSHOT);
+    add(
+        "entity changed before and in the method",
+        s ->
+            s.in(
+                JPA,
+                () -> {
+                  s.basket().seen = System.nanoTime();
+                  s.method(JPA, () -> s.basket().items++);
+                }),
+        OLD_ENTITY,
+        OLD_SNAPSHOT);
+  }
+
+  private static void field(String kind, Trait age, Consumer<Scenario> increment) {
     add(
         kind + " field, open-in-view",
         s ->
@@ -218,6 +369,6 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
                   s.subscriber();
                   s.method(JPA, () -> increment.accept(s));
                 }),
-        OLD_ENTITY);
+        age);
   }
 }

@@ -5,6 +5,7 @@ import static io.holdfast.spring.database.Shape.Trait.FAILS;
 import static io.holdfast.spring.database.Shape.Trait.NO_FENCE;
 import static io.holdfast.spring.database.Shape.Trait.OLD_ENTITY;
 import static io.holdfast.spring.database.Shape.Trait.OLD_SNAPSHOT;
+import static io.holdfast.spring.database.Shape.Trait.OLD_VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,15 +92,16 @@ class ShapesTest {
             scenario.losesLock = false;
           }
           boolean oldSnapshot = Bank.MARIADB && shape.has(OLD_SNAPSHOT);
-          // This is the manual's exception to the rule.
-          int callers = oldSnapshot && annotation == Annotation.LOCK ? 1 : CALLERS;
+          // These are the manual's exceptions to the rule.
+          int callers =
+              shape.has(OLD_ENTITY) || (oldSnapshot && annotation == Annotation.LOCK) ? 1 : CALLERS;
           int successes = 0;
           for (RuntimeException failure : concurrently(scenario, callers)) {
             if (failure == null) {
               successes++;
             } else if (!shape.has(FAILS)
                 && !(failure instanceof ConcurrencyFailureException
-                    && (oldSnapshot || shape.has(OLD_ENTITY)))) {
+                    && (oldSnapshot || shape.has(OLD_VERSION)))) {
               throw failure;
             }
           }

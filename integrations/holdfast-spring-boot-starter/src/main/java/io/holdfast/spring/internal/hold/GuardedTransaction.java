@@ -54,17 +54,13 @@ public final class GuardedTransaction {
     Call.chain(innermost).forEach(call -> join(call.grant()));
   }
 
-  /**
-   * Joins a grant that was taken in this transaction, and lets later calls in it share the grant.
-   */
-  public synchronized boolean keep(Grant grant) {
-    if (!join(grant)) {
-      return false;
+  /** Calls {@link #joinAll}, and lets later calls in this transaction share the grants. */
+  public synchronized void keepAll(@Nullable Call innermost) {
+    for (Call call : Call.chain(innermost)) {
+      if (join(call.grant()) && call.grant().key != null) {
+        kept.put(call.grant().key, call.grant());
+      }
     }
-    if (grant.key != null) {
-      kept.put(grant.key, grant);
-    }
-    return true;
   }
 
   synchronized @Nullable Grant kept(Grant.Key key) {

@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.hold.CurrentCall;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
+import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.reactive.TransactionAdvice;
 import io.holdfast.spring.internal.transaction.JdbcConnections;
 import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
@@ -56,8 +57,8 @@ final class InsideAdvice implements MethodInterceptor {
   }
 
   /**
-   * Runs a blocking call and exits its grant, which stays held until the transactions that the call
-   * can join have ended. Skips the call if there is no grant.
+   * Runs a blocking call and exits its grant, which stays held until the database transactions that
+   * are active inside the method have ended. Skips the call if there is no grant.
    */
   @SuppressWarnings("try")
   static @Nullable Object run(@Nullable Grant grant, Method method, boolean fenced, Body body)
@@ -66,9 +67,7 @@ final class InsideAdvice implements MethodInterceptor {
       return null;
     }
     try (var late = Libraries.JDBC ? LateTransaction.begin() : null) {
-      List<GuardedTransaction> callers = joinable();
-      callers.forEach(transaction -> transaction.keep(grant));
-      return body.run(new Call(CurrentCall.get(), grant, method, fenced, callers));
+      return body.run(new Call(CurrentCall.get(), grant, method, fenced, joinable()));
     } finally {
       grant.exit();
     }
@@ -82,10 +81,14 @@ final class InsideAdvice implements MethodInterceptor {
       throw new IllegalStateException(
           "cannot fence " + method + ": it is not on the thread of its lock or partition");
     }
+    boolean mono = Libraries.isMono(method.getReturnType());
+    List<GuardedTransaction> databases =
+        Libraries.TRANSACTIONS && !mono ? ThreadTransaction.ofDatabases() : List.of();
+    databases.forEach(transaction -> transaction.keepAll(CurrentCall.get()));
     for (Call call : calls) {
       call.grant().check();
-      if (!Libraries.isMono(method.getReturnType())) {
-        enterTransaction(call);
+      if (!mono) {
+        enterTransaction(call, databases);
       } else if (call.fenced && !TransactionAdvice.covers(invocation)) {
         throw new IllegalStateException(
             "cannot fence "
@@ -93,19 +96,18 @@ final class InsideAdvice implements MethodInterceptor {
                 + ": a JDBC transaction ends before the Mono does; use an R2DBC transaction manager");
       }
     }
-    return invocation.proceed();
+    Object result = invocation.proceed();
+    return mono && Libraries.TRANSACTIONS ? MonoCall.keepingGrants(result) : result;
   }
 
-  private static void enterTransaction(Call call) {
+  private static void enterTransaction(Call call, List<GuardedTransaction> databases) {
     if (Libraries.JDBC) {
       JdbcConnections.requireKnown(call.grant().name());
     }
-    List<GuardedTransaction> transactions = joinable();
-    transactions.forEach(transaction -> transaction.join(call.grant()));
     // Without a scope, as under JMS, statements may commit at once.
     boolean scoped =
-        !transactions.isEmpty() && TransactionSynchronizationManager.isActualTransactionActive();
-    call.runsIn(scoped ? transactions.get(0) : null);
+        !databases.isEmpty() && TransactionSynchronizationManager.isActualTransactionActive();
+    call.runsIn(scoped ? databases.get(0) : null);
     if (call.fenced) {
       JdbcTransactionFence.admit(call.grant(), call);
     }

@@ -12,8 +12,8 @@ import io.holdfast.spring.internal.hold.OpenTransactions;
 import io.holdfast.spring.internal.hold.Turns;
 import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.store.HoldfastProperties;
-import io.holdfast.spring.internal.transaction.FlushCheck;
 import io.holdfast.spring.internal.transaction.JdbcConnections;
+import io.holdfast.spring.internal.transaction.OldEntities;
 import io.holdfast.spring.internal.transaction.ThreadTransaction;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class LockInterceptor implements MethodInterceptor {
         JdbcConnections.warnOfSnapshot(key.name());
       }
       if (newLock && key.isExclusive() && Libraries.HIBERNATE) {
-        FlushCheck.watch(call.grant());
+        OldEntities.warn(InsideAdvice.methodOf(invocation));
       }
       return proceed(call, invocation);
     } finally {

@@ -10,6 +10,7 @@ import io.holdfast.spring.internal.hold.Turns;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -87,6 +88,17 @@ public final class MonoCall {
         });
   }
 
+  /** Makes the transactions that are active inside a method keep its grants. */
+  public static Object keepingGrants(@Nullable Object result) {
+    var work = (Mono<?>) Objects.requireNonNull(result, "the method returned null");
+    return Mono.deferContextual(
+        context -> {
+          ContextTransactions.joinable(context)
+              .forEach(each -> each.keepAll(ContextCalls.get(context)));
+          return work;
+        });
+  }
+
   private CompletableFuture<@Nullable Object> enter(
       Grant.Key key, Supplier<CompletableFuture<Grant>> acquire) {
     Grant shared = OpenTransactions.reenter(key, outer, transactions);
@@ -109,7 +121,7 @@ public final class MonoCall {
    * @param newLock whether the caller's transaction may predate the previous holder's commit
    */
   private CompletableFuture<@Nullable Object> run(Grant grant, boolean newLock) {
-    if (result.isDone() || !callers.stream().allMatch(caller -> caller.keep(grant))) {
+    if (result.isDone() || callers.stream().anyMatch(GuardedTransaction::hasEnded)) {
       grant.exitInBackground();
       return CompletableFuture.failedFuture(
           new CancellationException("the caller's transaction has ended"));

@@ -5,9 +5,9 @@ import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -31,19 +31,23 @@ public final class ThreadTransaction implements TransactionSynchronization {
   volatile boolean finished;
 
   boolean clean;
-  private final @Nullable Object manager;
+  private final @Nullable TransactionListener manager;
+  private final @Nullable Object resource;
   private boolean hasScope;
 
   ThreadTransaction(
-      @Nullable Object manager, @Nullable TransactionExecution execution, List<?> connections) {
+      @Nullable TransactionListener manager,
+      @Nullable TransactionExecution execution,
+      List<?> connections) {
     OpenTransactions others = open();
     this.guard = (others == null ? new OpenTransactions() : others).begin(connections);
     this.manager = manager;
+    this.resource = manager == null ? null : manager.resource();
     this.execution = execution;
     all().add(0, this);
   }
 
-  static ThreadTransaction begin(Object manager, TransactionExecution execution) {
+  static ThreadTransaction begin(TransactionListener manager, TransactionExecution execution) {
     List<?> connections = Libraries.JDBC ? JdbcConnections.of(execution) : List.of();
     return new ThreadTransaction(manager, execution, connections).register();
   }
@@ -74,6 +78,18 @@ public final class ThreadTransaction implements TransactionSynchronization {
 
   /** Returns the transactions that code on this thread can write in now, innermost first. */
   public static List<GuardedTransaction> joinable() {
+    return active().map(each -> each.guard).toList();
+  }
+
+  /** Returns the joinable transactions that keep a lock. A listener's may span many calls. */
+  public static List<GuardedTransaction> ofDatabases() {
+    return active()
+        .filter(each -> each.manager == null || each.manager.hasDatabase)
+        .map(each -> each.guard)
+        .toList();
+  }
+
+  private static Stream<ThreadTransaction> active() {
     // A transaction of JTA's own, or of a manager that is no bean, shows only by its scope.
     if (TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive()
@@ -83,17 +99,15 @@ public final class ThreadTransaction implements TransactionSynchronization {
         new ThreadTransaction(null, null, unknown).register();
       }
     }
-    return all().stream()
-        .filter(each -> !each.finished && each.isBound())
-        .map(each -> each.guard)
-        .toList();
+    return all().stream().filter(each -> !each.finished && each.isBound());
   }
 
   /** Returns false while the transaction is suspended. */
   boolean isBound() {
     if (!guard.connections.isEmpty()) {
-      return !Collections.disjoint(
-          guard.connections, TransactionSynchronizationManager.getResourceMap().values());
+      // A JDBC manager suspends the connection of a JPA transaction, but not its entity manager.
+      return TransactionSynchronizationManager.getResourceMap().values().stream()
+          .anyMatch(bound -> bound == resource || guard.connections.contains(bound));
     }
     List<ThreadTransaction> inner = OPEN.get().subList(0, OPEN.get().indexOf(this));
     return inner.isEmpty()

@@ -1,18 +1,47 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.hold.CurrentCall;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Follows the transactions of one manager. Synchronizations cannot: their scope also begins and
  * ends without a transaction, and any other manager suspends it while the transaction stays usable.
  */
 public final class TransactionListener implements TransactionExecutionListener {
+  /** The managers without a database. Any unknown one may have a database. */
+  private static final Pattern NO_DATABASE =
+      Pattern.compile(
+          "org\\.springframework\\.(jms|kafka|amqp|pulsar|batch|integration)\\..*TransactionManager");
+
+  final boolean hasDatabase;
+  private final Object manager;
+
+  private TransactionListener(Object manager) {
+    this.manager = manager;
+    this.hasDatabase =
+        Stream.<Class<?>>iterate(
+                AopUtils.getTargetClass(manager), Objects::nonNull, Class::getSuperclass)
+            .noneMatch(type -> NO_DATABASE.matcher(type.getName()).matches());
+  }
+
+  /** Returns what the manager has bound to this thread, such as JPA's entity manager. */
+  @Nullable Object resource() {
+    return manager instanceof ResourceTransactionManager owner
+        ? TransactionSynchronizationManager.getResource(owner.getResourceFactory())
+        : null;
+  }
+
   /** Gives every manager bean a listener. */
   public static final class Installer implements BeanPostProcessor {
     @Override
@@ -21,7 +50,7 @@ public final class TransactionListener implements TransactionExecutionListener {
           && bean instanceof ConfigurableTransactionManager manager
           && manager.getTransactionExecutionListeners().stream()
               .noneMatch(TransactionListener.class::isInstance)) {
-        manager.addListener(new TransactionListener());
+        manager.addListener(new TransactionListener(manager));
       }
       return bean;
     }

@@ -15,6 +15,8 @@ import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.spring.internal.health.StoreHealth;
+import io.r2dbc.spi.ConnectionFactories;
+import io.r2dbc.spi.ConnectionFactory;
 import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +38,7 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -152,6 +156,19 @@ class StartUpTest {
     void run() {}
   }
 
+  @Import({Fenced.class, FencedMono.class})
+  static class DatabaseDown {
+    @Bean
+    DataSource database() {
+      return new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE");
+    }
+
+    @Bean
+    ConnectionFactory reactive() {
+      return ConnectionFactories.get("r2dbc:h2:mem:///absent?options=IFEXISTS=TRUE");
+    }
+  }
+
   static class OwnStore {
     @Bean
     KeyValueStore store() {
@@ -212,6 +229,7 @@ class StartUpTest {
   @Test
   void theStoreMustBeChosen() {
     fails("Set holdfast.url", Applications.Empty.class);
+    fails("holdfast.embedded.shared=true", Applications.Empty.class);
     fails("Remove one", Applications.Empty.class, Applications.MEMORY, "holdfast.url=127.0.0.1:1");
     fails("Set either", Applications.Empty.class, "holdfast.embedded.port=0");
   }
@@ -255,6 +273,14 @@ class StartUpTest {
   void shouldStartWithAFencedMethodIfTheDataSourceNeedsATenant() {
     try (var application = Applications.start(Tenants.class, Applications.MEMORY)) {
       assertTrue(application.isRunning());
+    }
+  }
+
+  @Test
+  void shouldStartWithAWarningIfTheDatabaseOfAFencedMethodIsDown() {
+    try (var log = new CapturedLog()) {
+      Applications.start(DatabaseDown.class, Applications.MEMORY).close();
+      assertEquals(2, log.count("Cannot connect to a database"));
     }
   }
 
@@ -321,6 +347,7 @@ class StartUpTest {
         assertTrue(waiting.get().held());
         Applications.await(
             "the setting", () -> "3".equals(context.getEnvironment().getProperty("size")));
+        context.getBean(Leading.class).run();
         Applications.await(
             "the election", () -> health.check().details().get("leadership").equals("held"));
         assertEquals("UP", health.check().status());

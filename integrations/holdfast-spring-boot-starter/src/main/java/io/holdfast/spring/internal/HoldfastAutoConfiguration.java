@@ -18,6 +18,7 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
 import io.holdfast.spring.internal.task.JobsLifecycle;
+import io.holdfast.spring.internal.task.KeepAlive;
 import io.holdfast.spring.internal.task.PartitionedMethods;
 import io.holdfast.spring.internal.task.PartitionsLifecycle;
 import io.holdfast.spring.internal.task.TaskObservations;
@@ -177,6 +178,13 @@ public class HoldfastAutoConfiguration {
   JobsLifecycle holdfastJobsLifecycle(
       ConfigurableApplicationContext context, HoldfastProperties properties) {
     return new JobsLifecycle(context, properties.jobs(), properties.shutdownTimeout());
+  }
+
+  @Bean
+  @Lazy(false)
+  KeepAlive holdfastKeepAlive(
+      ConfigurableApplicationContext context, JobsLifecycle jobs, PartitionedMethods methods) {
+    return new KeepAlive(context, jobs, methods);
   }
 
   @Bean

@@ -81,8 +81,9 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
               .formatted(
                   imported.bucket, view.problem().orElse("the store did not answer in time")),
           ("Check the store, or create the bucket with 'holdfast kv add %1$s --history 20'. To start"
-                  + " without it, set holdfast.config.local-copy-dir or import optional:holdfast:%1$s.")
-              .formatted(imported.bucket));
+                      + " without it, set holdfast.config.local-copy-dir or import optional:holdfast:%1$s.")
+                  .formatted(imported.bucket)
+              + SetupException.IN_TESTS);
     }
   }
 }

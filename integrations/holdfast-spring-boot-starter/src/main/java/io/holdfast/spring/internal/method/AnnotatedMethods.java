@@ -31,16 +31,20 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
   private final LockInterceptor locks;
   private final List<Map.Entry<Class<?>, Method>> fenced = new ArrayList<>();
   private final List<Map.Entry<String, Method>> partitioned = new ArrayList<>();
-  private boolean usesLeadership;
+  private final List<Method> leaderOnly = new ArrayList<>();
+  private boolean listensForLeadership;
 
   AnnotatedMethods(ConfigurableListableBeanFactory beans, LockInterceptor locks) {
     this.beans = beans;
     this.locks = locks;
   }
 
-  /** Returns whether a bean has a leader-only method or listens for leadership. */
-  boolean usesLeadership() {
-    return usesLeadership;
+  List<Method> leaderOnly() {
+    return leaderOnly;
+  }
+
+  boolean listensForLeadership() {
+    return listensForLeadership;
   }
 
   /** Returns the {@link Partitioned} methods with the names of their beans. */
@@ -52,7 +56,7 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
   public void afterSingletonsInstantiated() {
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
-      if (type != null && !type.getName().startsWith("org.springframework.")) {
+      if (type != null) {
         Class<?> bean = ClassUtils.getUserClass(type);
         methodsOf(bean).forEach(method -> inspect(name, bean, method));
       }
@@ -63,7 +67,7 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
             "A fenced method needs a transaction.",
             "Add Spring Boot's JDBC, JPA or R2DBC starter.");
       }
-      FenceSetup.check(fenced, beans);
+      beans.getBean(FenceSetup.class).check(fenced, beans);
     }
   }
 
@@ -87,7 +91,7 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
             "The @LeaderOnly method " + method + " has no result on a follower.",
             "Make it void, or return a Mono.");
       }
-      usesLeadership = true;
+      leaderOnly.add(method);
     }
     if (intercepts(method, Partitioned.class)) {
       partitioned.add(Map.entry(name, method));
@@ -97,7 +101,7 @@ public final class AnnotatedMethods implements SmartInitializingSingleton {
     }
     var listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
-      usesLeadership |=
+      listensForLeadership |=
           Stream.concat(Stream.of(listener.classes()), Stream.of(method.getParameterTypes()))
               .anyMatch(LeadershipEvent.class::isAssignableFrom);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.method;
 
 import io.holdfast.election.Candidacy;
+import io.holdfast.election.Election;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
@@ -17,27 +18,33 @@ import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /**
- * Campaigns for this instance, publishes its terms and runs {@link LeaderOnly} methods.
- * Thread-safe.
+ * Campaigns for this instance, publishes its terms and runs {@link LeaderOnly} methods. Without a
+ * listener it campaigns from the first call, because a leader that never calls those methods would
+ * keep every instance from running them. Thread-safe.
  */
 public final class ApplicationLeader implements SmartLifecycle, TermListener {
   private static final Logger log = LoggerFactory.getLogger(ApplicationLeader.class);
+  private static final Duration FIRST_CALL_WAIT = Duration.ofSeconds(5);
 
   private final Elections elections;
   private final HoldfastProperties properties;
@@ -49,8 +56,13 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   private final Map<Method, Boolean> fenced = new ConcurrentHashMap<>();
 
-  /** Set if start-up found no use for leadership. A lazy bean can still turn out to need it. */
-  private final AtomicBoolean idle = new AtomicBoolean();
+  /** Set while the campaign waits for the first call. Written under this object's monitor. */
+  private volatile boolean idle;
+
+  /**
+   * Incomplete until a campaign that a call starts has a result. Skipping could lose a daily run.
+   */
+  private volatile CompletableFuture<Void> decided = CompletableFuture.completedFuture(null);
 
   private volatile @Nullable Candidacy candidacy;
   private volatile @Nullable Term current;
@@ -72,16 +84,17 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   }
 
   @Nullable Object invokeIfLeader(MethodInvocation invocation) throws Throwable {
-    if (idle.get() && idle.compareAndSet(true, false)) {
-      startCandidacy();
+    if (idle) {
+      campaignForFirstCall();
     }
     Method method = InsideAdvice.methodOf(invocation);
     boolean isFenced =
         fenced.computeIfAbsent(method, key -> InsideAdvice.isFenced(key, LeaderOnly.class));
     if (Libraries.isMono(method.getReturnType())) {
       var target = new MonoCall.Target(invocation, method, isFenced, properties.leaseTtl());
-      return MonoCall.ifGranted(target, this::enter);
+      return MonoCall.ifGranted(target, decided, this::enter);
     }
+    decided.join();
     Grant grant = enter(CurrentCall.get());
     return InsideAdvice.run(grant, method, isFenced, call -> CurrentCall.proceed(call, invocation));
   }
@@ -99,15 +112,54 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   }
 
   @Override
-  public void start() {
-    if (properties.leader().election() == null && !methods.usesLeadership()) {
-      idle.set(true);
-    } else {
-      startCandidacy();
+  public synchronized void start() {
+    boolean hasMethods = !methods.leaderOnly().isEmpty();
+    if (methods.listensForLeadership() || (!hasMethods && properties.leader().election() != null)) {
+      candidacy = election().startCandidacy(Bytes.EMPTY, this);
+      warnIfUnscheduled();
+      return;
+    }
+    if (hasMethods) {
+      var unused = election(); // Fails without a name.
+    }
+    idle = true;
+  }
+
+  private void warnIfUnscheduled() {
+    if (!context.containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+      methods.leaderOnly().stream()
+          .filter(method -> AnnotatedElementUtils.hasAnnotation(method, Scheduled.class))
+          .forEach(
+              method ->
+                  log.warn(
+                      "No instance runs {} while this one leads: scheduling is off here, but a listener for"
+                          + " LeadershipEvent makes this instance campaign. Enable scheduling, or leave out the listener",
+                      method));
     }
   }
 
-  private void startCandidacy() {
+  private synchronized void campaignForFirstCall() {
+    if (!idle) {
+      return;
+    }
+    Election election = election();
+    var result =
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, FIRST_CALL_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    decided = result;
+    candidacy = election.startCandidacy(Bytes.EMPTY, this);
+    idle = false;
+    var observation =
+        election.observe(
+            leader -> {
+              if (!leader.owner().equals(properties.ownerOrDefault())) {
+                result.complete(null);
+              }
+            });
+    Futures.whenDone(result, observation::close);
+  }
+
+  private Election election() {
     String application = context.getEnvironment().getProperty("spring.application.name", "");
     String name = Objects.requireNonNullElse(properties.leader().election(), application);
     if (name.isEmpty()) {
@@ -115,12 +167,13 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
           "Leadership needs an election that no other application uses.",
           "Set spring.application.name or holdfast.leader.election.");
     }
-    candidacy = elections.election(name).startCandidacy(Bytes.EMPTY, this);
+    return elections.election(name);
   }
 
   @Override
   public void onElected(Leadership term) {
     current = new Term(term, Grant.of(term));
+    decided.complete(null);
     context.publishEvent(new LeadershipEvent.Granted(term));
   }
 
@@ -156,8 +209,9 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   }
 
   @Override
-  public void stop(Runnable done) {
-    idle.set(false);
+  public synchronized void stop(Runnable done) {
+    idle = false;
+    decided.complete(null);
     Candidacy ending = candidacy;
     candidacy = null;
     if (ending == null) {
@@ -169,6 +223,6 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Override
   public boolean isRunning() {
-    return candidacy != null || idle.get();
+    return candidacy != null || idle;
   }
 }

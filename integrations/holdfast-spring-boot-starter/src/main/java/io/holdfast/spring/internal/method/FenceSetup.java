@@ -15,10 +15,8 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 
 /** Checks at start-up that fenced methods have what the fence needs. */
 final class FenceSetup {
-  private FenceSetup() {}
-
   /** Takes each fenced method with the class of its bean. */
-  static void check(List<Map.Entry<Class<?>, Method>> fenced, ListableBeanFactory beans) {
+  void check(List<Map.Entry<Class<?>, Method>> fenced, ListableBeanFactory beans) {
     long monos =
         fenced.stream().filter(use -> Libraries.isMono(use.getValue().getReturnType())).count();
     boolean reactive = monos > 0;

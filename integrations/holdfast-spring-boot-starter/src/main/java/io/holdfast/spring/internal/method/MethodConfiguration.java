@@ -19,11 +19,13 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotationMetadata;
@@ -78,6 +80,14 @@ public class MethodConfiguration {
     @Bean
     static TransactionListener.Installer holdfastCommitCheck() {
       return new TransactionListener.Installer();
+    }
+
+    /** Lazy, so that only an application with a fenced method waits for its migrations. */
+    @Bean
+    @Lazy
+    @DependsOnDatabaseInitialization
+    static FenceSetup holdfastFenceSetup() {
+      return new FenceSetup();
     }
   }
 

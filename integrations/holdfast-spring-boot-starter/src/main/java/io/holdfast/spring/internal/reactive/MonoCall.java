@@ -74,18 +74,26 @@ public final class MonoCall {
   /**
    * Returns a Mono that runs the method for each subscription, or is empty without a grant.
    *
+   * @param ready completes when it is worth asking for the grant
    * @param enter enters a grant for the enclosing call, or returns null
    */
-  public static Object ifGranted(Target target, Function<@Nullable Call, @Nullable Grant> enter) {
-    return Mono.deferContextual(
-        context -> {
-          Grant grant = enter.apply(ContextCalls.get(context));
-          if (grant == null) {
-            return Mono.empty();
-          }
-          var call = new MonoCall(target, context);
-          return call.report(call.run(grant, false));
-        });
+  public static Object ifGranted(
+      Target target,
+      CompletableFuture<Void> ready,
+      Function<@Nullable Call, @Nullable Grant> enter) {
+    Mono<Object> work =
+        Mono.deferContextual(
+            context -> {
+              Grant grant = enter.apply(ContextCalls.get(context));
+              if (grant == null) {
+                return Mono.empty();
+              }
+              var call = new MonoCall(target, context);
+              return call.report(call.run(grant, false));
+            });
+    return ready.isDone()
+        ? work
+        : Mono.fromFuture(ready, true).publishOn(Schedulers.boundedElastic()).then(work);
   }
 
   /** Makes the transactions that are active inside a method keep its grants. */

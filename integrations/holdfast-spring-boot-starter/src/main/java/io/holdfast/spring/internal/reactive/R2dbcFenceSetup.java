@@ -8,6 +8,7 @@ import java.time.Duration;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.r2dbc.connection.lookup.AbstractRoutingConnectionFactory;
 import org.springframework.r2dbc.core.DatabaseClient;
+import reactor.core.publisher.Mono;
 
 /** Looks for the fence's table at start-up. */
 public final class R2dbcFenceSetup {
@@ -29,8 +30,14 @@ public final class R2dbcFenceSetup {
       if (!R2dbcTransactionFence.supports(product)) {
         continue;
       }
+      var client = DatabaseClient.create(database);
       try {
-        var client = DatabaseClient.create(database);
+        client.inConnection(connection -> Mono.empty()).block(TIMEOUT);
+      } catch (RuntimeException e) {
+        SetupException.warnOfUncheckedFenceTable(e.getMessage());
+        return;
+      }
+      try {
         client.sql("SELECT fence FROM holdfast_fence WHERE 1 = 0").then().block(TIMEOUT);
         if (MySql.is(product)) {
           R2dbcTransactionFence.text(client, MySql.SHOW_COLLATION)

@@ -1,12 +1,20 @@
 package io.holdfast.spring.internal.store;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** A start-up failure that the application's developer can fix. */
 public final class SetupException extends IllegalStateException {
   private static final long serialVersionUID = 1;
+
+  /**
+   * The end of each remedy for a missing store, which an existing test suite is the first to meet.
+   */
+  public static final String IN_TESTS =
+      " To run tests without a server, put the lines holdfast.url= and holdfast.embedded.shared=true in"
+          + " src/test/resources/config/application.properties; see docs/guide/testing.md#spring-boot.";
 
   private final String problem;
   private final String action;
@@ -29,6 +37,14 @@ public final class SetupException extends IllegalStateException {
     return new SetupException(
         "The fence cannot read the table holdfast_fence: " + problem,
         "Create it in a migration: " + create);
+  }
+
+  /** The table may exist, and the application may be able to start without its database. */
+  public static void warnOfUncheckedFenceTable(@Nullable String problem) {
+    LoggerFactory.getLogger(SetupException.class)
+        .warn(
+            "Cannot connect to a database to check for the table holdfast_fence; fenced methods fail if it is missing: {}",
+            problem);
   }
 
   /** Prints the problem and the remedy instead of a stack trace. */

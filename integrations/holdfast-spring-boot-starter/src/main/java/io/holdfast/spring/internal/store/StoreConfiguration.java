@@ -43,8 +43,8 @@ public class StoreConfiguration {
       throw new SetupException(
           "Holdfast has no store.",
           "Set holdfast.url, such as nats://127.0.0.1:4222. To run a node in this process, add"
-              + " io.holdfast:kv-node and set holdfast.embedded.data-dir, or"
-              + " holdfast.embedded.memory=true in tests.");
+              + " io.holdfast:kv-node and set holdfast.embedded.data-dir."
+              + SetupException.IN_TESTS);
     }
     var options = ClientSettings.of(properties);
     meters.ifUnique(options::meters);

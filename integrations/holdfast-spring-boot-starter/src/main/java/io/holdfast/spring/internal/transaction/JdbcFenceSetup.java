@@ -16,8 +16,10 @@ public final class JdbcFenceSetup {
     String problem = "there is no DataSource bean";
     String create = FenceTable.CREATE;
     for (DataSource source : beans.getBeansOfType(DataSource.class).values()) {
+      boolean connected = false;
       try (Connection connection = source.getConnection();
           var statement = connection.createStatement()) {
+        connected = true;
         create = FenceTable.createStatement(connection);
         statement.execute("SELECT fence FROM holdfast_fence WHERE 1 = 0");
         if (MySql.is(connection.getMetaData().getDatabaseProductName())) {
@@ -29,6 +31,10 @@ public final class JdbcFenceSetup {
         return;
       } catch (SQLException e) {
         problem = String.valueOf(e.getMessage());
+        if (!connected) {
+          SetupException.warnOfUncheckedFenceTable(problem);
+          return;
+        }
       } catch (RuntimeException needsRoutingKey) {
         return;
       }

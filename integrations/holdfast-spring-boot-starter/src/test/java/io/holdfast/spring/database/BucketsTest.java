@@ -15,6 +15,7 @@ import io.holdfast.spring.CurrentTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -168,6 +169,32 @@ class BucketsTest {
           StaleTokenException.class,
           () -> FenceRows.of(hold).admit(real, hold.token(), WAIT, false));
     }
+  }
+
+  @Test
+  void shouldNotBlockOpenTransactionsOfNeighbouringNames() throws Exception {
+    var token = new FencingToken(1, 1);
+    // Each round finds the rows of the one before, and inserts others right beside them.
+    for (int names = 1; names <= 3; names++) {
+      var open = new ArrayList<Connection>();
+      try {
+        for (int i = 0; i < names; i++) {
+          Connection connection = Bank.SQL.getDataSource().getConnection();
+          open.add(connection);
+          connection.setAutoCommit(false);
+          new FenceRows("beside/" + i, "newer", false)
+              .admit(connection, token, Duration.ofSeconds(1), false);
+        }
+        for (Connection connection : open) {
+          connection.commit();
+        }
+      } finally {
+        for (Connection connection : open) {
+          connection.close();
+        }
+      }
+    }
+    assertEquals(token, stored("beside/2"));
   }
 
   @Test

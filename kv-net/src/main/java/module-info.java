@@ -24,6 +24,8 @@ module io.holdfast.net {
       io.holdfast.node;
   exports io.holdfast.net.connection;
   exports io.holdfast.net.extension;
+  exports io.holdfast.net.extension.internal to
+      io.holdfast.node;
   exports io.holdfast.net.http;
   exports io.holdfast.net.http.internal to
       io.holdfast.cli,

@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,6 +162,16 @@ public final class HoldfastNode implements AutoCloseable {
    */
   public void reload(AccessRules access, @Nullable TlsOptions encryption) {
     reloader.reload(access, encryption);
+  }
+
+  /**
+   * Adds the files from which this node was configured to what {@code holdfast status} checks.
+   *
+   * @param check throws if the files are refused, and otherwise returns those for peers; may block
+   */
+  @Internal
+  public void checkFilesWith(Supplier<Optional<PeerTls>> check) {
+    reloader.reports().restartCheck().include(check);
   }
 
   /** Stops serving, then closes the store. Idempotent; bounded in time. */

@@ -21,6 +21,7 @@ import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
 import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.node.internal.QuotaManager;
+import io.holdfast.node.internal.RestartCheck;
 import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
@@ -146,8 +147,16 @@ final class NodeAssembly {
     quota.start();
     Optional<ClusterStatusPoller> poller =
         node.cluster().map(cluster -> new ClusterStatusPoller(cluster::status, scheduler));
+    ClusterSetting member = settings.cluster();
+    var restart =
+        new RestartCheck(
+            settings.name(),
+            node.cluster().orElse(null),
+            member == null ? null : member.options().tls(),
+            certificates.peers());
     var reports =
-        new CredentialReports(settings.name(), certificates, store, node.link().orElse(null));
+        new CredentialReports(
+            settings.name(), certificates, store, node.link().orElse(null), restart);
     NatsServer server =
         settings.serving() ? serve(node, quota, scheduler, poller, reports, registry) : null;
     if (server != null) {
@@ -224,7 +233,11 @@ final class NodeAssembly {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
     services.add(
-        new ClusterService(node.cluster().orElse(null), reports::collect, () -> health(node)));
+        new ClusterService(
+            node.cluster().orElse(null),
+            reports::collect,
+            () -> health(node),
+            reports::collectRestarts));
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
@@ -305,6 +318,7 @@ final class NodeAssembly {
         node.cluster(),
         () -> health(node),
         reports::collect,
+        reports::collectRestarts,
         registry,
         new HttpAccess(settings.access(), exposure));
   }

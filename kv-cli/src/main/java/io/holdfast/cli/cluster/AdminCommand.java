@@ -5,6 +5,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -30,12 +31,12 @@ abstract class AdminCommand<T> implements Callable<Integer> {
         var cluster = client.cluster(scheduler)) {
       T outcome = Waiting.on(request(cluster));
       print(outcome, spec.commandLine().getOut());
-      return exitCode(outcome, spec.commandLine().getErr());
+      return exitCode(outcome, cluster, spec.commandLine().getErr());
     }
   }
 
   /** Returns the exit code for a printed result, explaining a failure on {@code err}. */
-  int exitCode(T outcome, PrintWriter err) {
+  int exitCode(T outcome, RemoteCluster cluster, PrintWriter err) throws InterruptedException {
     return ExitCode.DONE;
   }
 

@@ -4,11 +4,18 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
+import io.holdfast.console.internal.inspect.RestartProblems;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
+import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -24,8 +31,9 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   @Option(
       names = "--check",
       description =
-          "Exit with 1 if a node is unreachable, not ready, joining or leaving, or 3 if there is"
-              + " no leader.")
+          "Check that any one node can be restarted. Exit with 1 if a node is unreachable, not"
+              + " ready, joining or leaving, cannot reach another or refuses its files, or 3 if"
+              + " there is no leader.")
   private boolean check;
 
   @Override
@@ -54,7 +62,8 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   }
 
   @Override
-  int exitCode(ClusterStatus status, PrintWriter err) {
+  int exitCode(ClusterStatus status, RemoteCluster cluster, PrintWriter err)
+      throws InterruptedException {
     if (!check) {
       return ExitCode.DONE;
     }
@@ -68,14 +77,32 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
             .map(node -> node.name() + " is " + problem(node))
             .collect(Collectors.joining(", "));
     if (problems.isEmpty()) {
+      problems = restartProblems(status, cluster);
+    }
+    if (problems.isEmpty()) {
       return ExitCode.DONE;
     }
     String error = "the cluster is degraded: " + problems;
     err.println(
         json()
             ? Json.line(Map.of("error", error, "exit_code", ExitCode.REFUSED))
-            : "holdfast: " + error);
+            : TerminalText.line("holdfast: " + error));
     return ExitCode.REFUSED;
+  }
+
+  private static String restartProblems(ClusterStatus status, RemoteCluster cluster)
+      throws InterruptedException {
+    var credentials = cluster.credentials();
+    var problems = new ArrayList<String>();
+    RestartProblems.of(status, Waiting.on(cluster.restartReports()))
+        .forEach(problem -> problems.add(problem.summary()));
+    for (NodeCredentials node : Waiting.on(credentials)) {
+      Instant end = node.certificateEnd();
+      if (end != null && end.isBefore(Instant.now())) {
+        problems.add("The certificate of " + node.node() + " has expired");
+      }
+    }
+    return String.join("; ", problems);
   }
 
   private static boolean isChanging(NodeStatus node) {

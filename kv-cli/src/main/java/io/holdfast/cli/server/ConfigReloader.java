@@ -64,6 +64,11 @@ final class ConfigReloader implements Runnable {
     }
   }
 
+  /** Returns why the last reload failed, or an empty string if the files have changed since. */
+  synchronized String failure() {
+    return failure.isEmpty() || tried.equals(FileVersions.of(setup.files(current))) ? failure : "";
+  }
+
   /** Reloads on request. */
   @Override
   public synchronized void run() {

@@ -20,7 +20,6 @@ import io.holdfast.raft.storage.StorageFaultException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -212,7 +211,7 @@ public final class ServerCommand implements Callable<Integer> {
       AtomicReference<@Nullable HoldfastNode> running)
       throws InterruptedException {
     boolean watchFiles = config.settings().watchFiles();
-    var files = FileVersions.of(watchFiles ? setup.files(config) : List.of());
+    var files = FileVersions.of(setup.files(config));
     var joinRequired = new CountDownLatch(1);
     HoldfastNode.Builder builder =
         builder(setup, config, directory)
@@ -234,6 +233,13 @@ public final class ServerCommand implements Callable<Integer> {
       // Warn only after a successful start, so that a failed start prints just its error.
       warn(config);
       var reloader = new ConfigReloader(node, setup, config, files);
+      node.checkFilesWith(
+          new StartCheck(
+              setup,
+              config,
+              files,
+              changed -> builder(setup, changed, directory).check(),
+              reloader));
       if (hangUp != null) {
         hangUp.onSignal(reloader);
         if (watchFiles) {

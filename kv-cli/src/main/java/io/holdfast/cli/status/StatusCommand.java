@@ -20,6 +20,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
@@ -29,6 +30,7 @@ import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +108,10 @@ public final class StatusCommand implements Callable<Integer> {
   private static boolean checkNodes(RemoteCluster cluster, Problems problems)
       throws InterruptedException {
     try {
-      problems.checkNodes(Waiting.on(cluster.health()));
+      var restarts = cluster.restartReports();
+      ClusterStatus status = Waiting.on(cluster.health());
+      problems.checkNodes(status);
+      problems.checkRestarts(status, Waiting.on(restarts));
       return true;
     } catch (NotFoundException olderStandalone) {
       return true;
@@ -235,8 +240,10 @@ public final class StatusCommand implements Callable<Integer> {
     } else {
       for (Problem problem : listed) {
         String where = problem.bucket().isEmpty() ? "" : " (bucket " + problem.bucket() + ")";
+        Instant since = problem.since();
+        String when = since == null ? "" : ", since " + since.truncatedTo(ChronoUnit.SECONDS);
         out.println(
-            TerminalText.line(problem.kind().severity() + ": " + problem.summary() + where));
+            TerminalText.line(problem.kind().severity() + ": " + problem.summary() + where + when));
         out.println(TerminalText.line("  " + problem.remedy() + ": " + problem.command()));
       }
       if (problems.omitted() > 0) {
@@ -253,12 +260,15 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static Map<String, Object> fields(Problem problem) {
-    return Fields.of("kind", problem.kind().id())
-        .and("severity", problem.kind().severity())
-        .and("bucket", problem.bucket())
-        .and("name", problem.name())
-        .and("summary", problem.summary())
-        .and("remedy", problem.remedy())
-        .and("command", problem.command());
+    var fields =
+        Fields.of("kind", problem.kind().id())
+            .and("severity", problem.kind().severity())
+            .and("bucket", problem.bucket())
+            .and("name", problem.name())
+            .and("summary", problem.summary())
+            .and("remedy", problem.remedy())
+            .and("command", problem.command());
+    Instant since = problem.since();
+    return since == null ? fields : fields.and("since", since.toString());
   }
 }

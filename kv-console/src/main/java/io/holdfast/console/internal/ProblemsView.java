@@ -6,6 +6,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.StateUsage;
@@ -20,15 +21,21 @@ import java.util.stream.Stream;
 
 /** The first page: the problems in everything that the user may read. */
 record ProblemsView(HttpExtension.Node node) {
-  /** Checks the nodes, their credentials and the quota. */
+  /** Checks the nodes, their credentials, links and files, and the quota. */
   CompletionStage<Problems> ofCluster(CompletionStage<ClusterStatus> status) {
-    return status.thenCombine(node.credentials().get(), this::ofCluster);
+    var credentials = node.credentials().get();
+    var restarts = node.restarts().get();
+    return status.thenCompose(
+        known ->
+            credentials.thenCombine(restarts, (users, links) -> ofCluster(known, users, links)));
   }
 
-  private Problems ofCluster(ClusterStatus status, List<NodeCredentials> credentials) {
+  private Problems ofCluster(
+      ClusterStatus status, List<NodeCredentials> credentials, List<RestartReport> restarts) {
     var problems = new Problems();
     problems.checkCredentials(credentials, Instant.now());
     problems.checkNodes(status);
+    problems.checkRestarts(status, restarts);
     checkQuota(problems, node.cluster().isEmpty());
     return problems;
   }
@@ -82,5 +89,9 @@ record ProblemsView(HttpExtension.Node node) {
         .text("remedy", problem.remedy())
         .text("command", problem.command())
         .object("details", route -> problem.details().forEach(route::text));
+    Instant since = problem.since();
+    if (since != null) {
+      row.number("since", since.toEpochMilli());
+    }
   }
 }

@@ -6,7 +6,8 @@ export const tone = problem => problem.severity === 'error' ? 'bad' : 'warn';
 const entry = problem => h('section', {class: `card problem ${tone(problem)}`, 'data-kind': problem.kind},
   h('p', {}, badge(tone(problem), problem.severity), ' ', h('b', {}, problem.summary)),
   h('p', {}, muted(`${problem.remedy}: `), h('code', {class: 'command'}, problem.command)),
-  h('p', {}, link(problem.details, 'Details'), problem.bucket && muted(` in bucket ${problem.bucket}`)));
+  h('p', {}, link(problem.details, 'Details'), problem.bucket && muted(` in bucket ${problem.bucket}`),
+    problem.since && muted(`, since ${new Date(problem.since).toLocaleString()}`)));
 
 export async function problems(route, load) {
   const {problems, omitted, unchecked} = await load('problems');

@@ -6,11 +6,13 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
+import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.json.MalformedJsonException;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class ClusterService implements RequestService {
   private final @Nullable ClusterControl cluster;
   private final Supplier<CompletionStage<List<NodeCredentials>>> credentials;
   private final @Nullable Supplier<CompletionStage<ClusterStatus>> health;
+  private final Supplier<CompletionStage<List<RestartReport>>> restarts;
 
   /** Creates a service that delegates to {@code cluster}. */
   public ClusterService(ClusterControl cluster) {
@@ -52,6 +55,16 @@ public final class ClusterService implements RequestService {
       @Nullable ClusterControl cluster,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
       @Nullable Supplier<CompletionStage<ClusterStatus>> health) {
+    this(cluster, credentials, health, () -> CompletableFuture.completedStage(List.of()));
+  }
+
+  /** Creates a service that also collects the nodes' {@code restarts} reports on request. */
+  public ClusterService(
+      @Nullable ClusterControl cluster,
+      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
+      @Nullable Supplier<CompletionStage<ClusterStatus>> health,
+      Supplier<CompletionStage<List<RestartReport>>> restarts) {
+    this.restarts = restarts;
     this.health = health;
     this.cluster = cluster;
     this.credentials = credentials;
@@ -77,6 +90,7 @@ public final class ClusterService implements RequestService {
 
   private boolean appliesToStandalone(ClusterVerb verb, Request request) {
     return asksFor("credentials", verb, request)
+        || asksFor(RestartJson.FIELD, verb, request)
         || (health != null && asksFor("health", verb, request));
   }
 
@@ -97,6 +111,9 @@ public final class ClusterService implements RequestService {
       }
       if (health != null && asksFor("health", verb, request)) {
         return health.get().thenApply(ClusterReply::of);
+      }
+      if (asksFor(RestartJson.FIELD, verb, request)) {
+        return restarts.get().thenApply(RestartJson::write);
       }
       if (cluster == null || asksFor("credentials", verb, request)) {
         return credentials.get().thenApply(ClusterReply::ofCredentials);

@@ -17,6 +17,7 @@ import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.ProgressListener;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.extension.ClusterReply;
@@ -28,6 +29,7 @@ import io.holdfast.net.extension.StatusReply;
 import io.holdfast.net.extension.Version;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.extension.internal.AdminProtocol;
+import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
@@ -103,6 +105,16 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
         new Outgoing(
             ClusterVerb.STATUS.subject(), body(fields -> fields.flag("credentials", true)));
     return make(Call.read("check the certificates", message)).thenApply(ClusterReply::credentials);
+  }
+
+  /** {@return the links and files of the nodes that respond and run a release that reports them} */
+  @Internal
+  public CompletableFuture<List<RestartReport>> restartReports() {
+    var message =
+        new Outgoing(
+            ClusterVerb.STATUS.subject(), body(fields -> fields.flag(RestartJson.FIELD, true)));
+    return make(Call.read("check the nodes' links and files", message))
+        .thenApply(RestartJson::read);
   }
 
   @Override

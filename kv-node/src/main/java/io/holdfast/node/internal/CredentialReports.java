@@ -5,14 +5,19 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.cluster.RestartReport.Trust;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.extension.ClusterReply;
+import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.server.NatsServer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,23 +26,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reports this node's credentials, and asks the other nodes for theirs. Thread-safe. */
+/**
+ * Reports this node's credentials, links and files, and asks the other nodes for theirs.
+ * Thread-safe.
+ */
 public final class CredentialReports {
   /** The first byte of the request. Routes use 1 to 3, and shared logins 64. */
   private static final byte KIND = 65;
 
+  /** Asks for a restart report. A release before 0.6.0 ignores the second byte. */
+  private static final byte[] RESTART = {KIND, 1};
+
   private static final int TIMEOUT_SECONDS = 1;
+
+  /** Less than the link's own timeout, whose failure looks like that of a release before 0.4.0. */
+  private static final int RESTART_TIMEOUT_MILLIS = 1_900;
 
   private record Serving(NatsServer server, String users) {}
 
   private final NodeCertificates certificates;
   private final LocalStore store;
+  private final RestartCheck restart;
   private final @Nullable ClusterLink link;
   private final String name;
   private volatile @Nullable Serving serving;
 
   public CredentialReports(
-      String name, NodeCertificates certificates, LocalStore store, @Nullable ClusterLink link) {
+      String name,
+      NodeCertificates certificates,
+      LocalStore store,
+      @Nullable ClusterLink link,
+      RestartCheck restart) {
+    this.restart = restart;
     this.name = name;
     this.certificates = certificates;
     this.store = store;
@@ -61,27 +81,63 @@ public final class CredentialReports {
   /** Collects the reports of the nodes that answer, by name. Never fails. */
   public CompletionStage<List<NodeCredentials>> collect() {
     var all = CompletableFuture.completedFuture(own());
-    // A legacy quota means that a member may run the first release, so no peer is asked.
-    if (link != null && store.view().quotaSource() != QuotaSource.LEGACY) {
-      for (String peer : link.peers()) {
-        all =
-            all.thenCombine(
-                link.send(peer, new byte[] {KIND})
-                    .thenApply(body -> ClusterReply.credentials(JsonFields.parse(Bytes.wrap(body))))
-                    .exceptionally(unreachableOrOlder -> List.of())
-                    .completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                CredentialReports::merge);
-      }
+    for (CompletableFuture<JsonFields> reply : askPeers(new byte[] {KIND}).values()) {
+      all =
+          all.thenCombine(
+              reply
+                  .thenApply(ClusterReply::credentials)
+                  .exceptionally(unreachableOrOlder -> List.of())
+                  .completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS),
+              (some, more) -> merge(some, more, NodeCredentials::node));
     }
     return all;
   }
 
-  private static List<NodeCredentials> merge(
-      List<NodeCredentials> some, List<NodeCredentials> more) {
+  /** Returns the check of this node's links and files. */
+  public RestartCheck restartCheck() {
+    return restart;
+  }
+
+  /** Collects the restart reports, by name. A node that is late counts as cut off from this one. */
+  public CompletionStage<List<RestartReport>> collectRestarts() {
+    CompletionStage<List<RestartReport>> all = restart.report().thenApply(List::of);
+    for (var reply : askPeers(RESTART).entrySet()) {
+      var late = new RestartReport(reply.getKey(), List.of(name), "", Trust.NONE, Trust.NONE);
+      all =
+          all.thenCombine(
+              reply
+                  .getValue()
+                  .thenApply(RestartJson::read)
+                  .exceptionally(unreachableOrOlder -> List.of())
+                  .completeOnTimeout(List.of(late), RESTART_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS),
+              (some, more) -> merge(some, more, RestartReport::node));
+    }
+    return all;
+  }
+
+  private Map<String, CompletableFuture<JsonFields>> askPeers(byte[] request) {
+    var replies = new HashMap<String, CompletableFuture<JsonFields>>();
+    // A legacy quota means that a member may run 0.1.0, so no peer is asked.
+    if (link != null && store.view().quotaSource() != QuotaSource.LEGACY) {
+      for (String peer : link.peers()) {
+        replies.put(
+            peer, link.send(peer, request).thenApply(body -> JsonFields.parse(Bytes.wrap(body))));
+      }
+    }
+    return replies;
+  }
+
+  private static <T> List<T> merge(List<T> some, List<T> more, Function<T, String> node) {
     var both = new ArrayList<>(some);
     both.addAll(more);
-    both.sort(Comparator.comparing(NodeCredentials::node));
+    both.sort(Comparator.comparing(node));
     return both;
+  }
+
+  private CompletionStage<Bytes> answer(byte[] request) {
+    return Arrays.equals(request, RESTART)
+        ? restart.report().thenApply(report -> RestartJson.write(List.of(report)))
+        : CompletableFuture.completedStage(ClusterReply.ofCredentials(own()));
   }
 
   private List<NodeCredentials> own() {
@@ -107,7 +163,7 @@ public final class CredentialReports {
       delegate.serve(
           request ->
               request.length > 0 && request[0] == KIND
-                  ? CompletableFuture.completedStage(ClusterReply.ofCredentials(own()).toArray())
+                  ? answer(request).thenApply(Bytes::toArray)
                   : handler.apply(request));
     }
 

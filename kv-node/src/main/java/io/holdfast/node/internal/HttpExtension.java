@@ -3,6 +3,7 @@ package io.holdfast.node.internal;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Page;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,6 +25,7 @@ public interface HttpExtension extends AutoCloseable {
    * @param cluster empty for a standalone node
    * @param health asks the nodes for their status; a standalone node is a cluster of one
    * @param credentials asks the nodes about their certificates and users
+   * @param restarts asks the nodes about their links and files
    */
   record Node(
       String name,
@@ -31,6 +33,7 @@ public interface HttpExtension extends AutoCloseable {
       Optional<ClusterControl> cluster,
       Supplier<CompletionStage<ClusterStatus>> health,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
+      Supplier<CompletionStage<List<RestartReport>>> restarts,
       MeterRegistry meters,
       HttpAccess access) {}
 

@@ -107,6 +107,17 @@ public final class LinkTls {
     return new Loaded(contents(files), reader.get());
   }
 
+  /**
+   * Checks the files if they are not those in use. Blocks on I/O.
+   *
+   * @throws InvalidArgumentException if they are invalid
+   */
+  public void checkFiles() {
+    if (!contents(files).equals(current.contents)) {
+      var unused = reader.get();
+    }
+  }
+
   /** Uses the result of {@link #prepare} for new connections. */
   public void install(Loaded loaded) {
     current = loaded;

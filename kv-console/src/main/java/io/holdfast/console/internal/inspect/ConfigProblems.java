@@ -10,10 +10,13 @@ import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.watch.KeyFilter;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,30 +44,40 @@ final class ConfigProblems {
     boolean mayRollBack = report.instances().stream().anyMatch(each -> !each.accepted().isEmpty());
     BucketHistory history = mayRollBack ? history(buckets, bucket) : null;
     rejecting.forEach(
-        (name, instances) -> problems.add(rejected(bucket, report, name, instances, history)));
+        (name, instances) ->
+            problems.add(
+                rejected(bucket, report, name, instances, history)
+                    .withSince(rejectedSince(name, instances, history))));
     StagedChange staged = report.staged();
     if (staged != null && !staged.withdrawn().isEmpty()) {
       problems.add(
           problem(
-              Kind.ROLLOUT_WITHDRAWN,
-              bucket,
-              "",
-              "The staged change was withdrawn because " + Problems.message(staged.withdrawn()),
-              "Discard it",
-              "drop " + Problem.argument(bucket)));
+                  Kind.ROLLOUT_WITHDRAWN,
+                  bucket,
+                  "",
+                  "The staged change was withdrawn because " + Problems.message(staged.withdrawn()),
+                  "Discard it",
+                  "drop " + Problem.argument(bucket))
+              .withSince(report.stagedAt()));
     } else if (staged != null) {
-      List<String> hidden = Waiting.on(StagedKeys.read(buckets.open(bucket), staged)).changed();
+      StagedKeys stored = Waiting.on(StagedKeys.read(buckets.open(bucket), staged));
+      List<String> hidden = stored.changed();
       if (!hidden.isEmpty()) {
         problems.add(
             problem(
-                Kind.ROLLOUT_HIDES_CHANGE,
-                bucket,
-                "",
-                "The staged change hides a newer change of "
-                    + names(hidden)
-                    + " from its instances",
-                "Keep the newer change with 'config drop', or replace it with 'config promote --force'; see the instances",
-                "status " + Problem.argument(bucket)));
+                    Kind.ROLLOUT_HIDES_CHANGE,
+                    bucket,
+                    "",
+                    "The staged change hides a newer change of "
+                        + names(hidden)
+                        + " from its instances",
+                    "Keep the newer change with 'config drop', or replace it with 'config promote --force'; see the instances",
+                    "status " + Problem.argument(bucket))
+                .withSince(
+                    Collections.min(
+                        hidden.stream()
+                            .map(key -> Objects.requireNonNull(stored.newest().get(key)).created())
+                            .toList())));
       }
     }
     return problems;
@@ -136,6 +149,23 @@ final class ConfigProblems {
                 back.to(),
                 (keys.get(0).startsWith("-") && !bucket.startsWith("-") ? "-- " : "")
                     + keys.stream().map(Problem::quote).collect(Collectors.joining(" "))));
+  }
+
+  /** Returns when the rejected value was written, if the history has it. */
+  private static @Nullable Instant rejectedSince(
+      String name, List<InstanceReport> instances, @Nullable BucketHistory history) {
+    long revision = Objects.requireNonNull(instances.get(0).refusals().get(name)).revision();
+    return history == null
+        ? null
+        : history.entries().values().stream()
+            .flatMap(List::stream)
+            .filter(
+                entry ->
+                    entry.revision() == revision
+                        && (entry.key() + ".").startsWith(name.isEmpty() ? "" : name + "."))
+            .map(Entry::created)
+            .findFirst()
+            .orElse(null);
   }
 
   private static boolean rejectsStaged(

@@ -7,6 +7,7 @@ import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The instances and the staged change of a configuration bucket. Immutable.
  *
  * @param instances the reports, by instance name
+ * @param stagedAt when the staged change was last written
  * @param malformed the number of reports and staged changes that could not be parsed
  */
 public record ConfigReport(
-    List<InstanceReport> instances, @Nullable StagedChange staged, int malformed) {
+    List<InstanceReport> instances,
+    @Nullable StagedChange staged,
+    @Nullable Instant stagedAt,
+    int malformed) {
   private static final String SUFFIX = InstanceReports.bucketName("");
 
   /** Returns the configuration bucket whose instances report to {@code bucket}, by its name. */
@@ -34,9 +39,11 @@ public record ConfigReport(
   public static ConfigReport read(Buckets buckets, String bucket) throws InterruptedException {
     int malformed = 0;
     StagedChange staged = null;
+    Instant stagedAt = null;
     for (Entry entry : buckets.entries(bucket, List.of(StagedChanges.KEY))) {
       try {
         staged = StagedChanges.read(entry);
+        stagedAt = entry.created();
       } catch (InvalidArgumentException e) {
         malformed++;
       }
@@ -50,7 +57,7 @@ public record ConfigReport(
       }
     }
     instances.sort(Comparator.comparing(each -> each.instance().name()));
-    return new ConfigReport(List.copyOf(instances), staged, malformed);
+    return new ConfigReport(List.copyOf(instances), staged, stagedAt, malformed);
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

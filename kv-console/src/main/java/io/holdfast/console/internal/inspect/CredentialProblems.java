@@ -68,12 +68,13 @@ final class CredentialProblems {
               if (now.plus(CertificateExpiry.NOTICE).isAfter(end)) {
                 problems.add(
                     problem(
-                        expired ? Kind.CERTIFICATE_EXPIRED : Kind.CERTIFICATE_EXPIRING,
-                        names,
-                        "The %s of %s %s at %s"
-                            .formatted(what, names, expired ? "expired" : "expires", end),
-                        "Renew it at its CA or, in the directory that 'cluster init' wrote, run",
-                        "holdfast cluster renew --dir ."));
+                            expired ? Kind.CERTIFICATE_EXPIRED : Kind.CERTIFICATE_EXPIRING,
+                            names,
+                            "The %s of %s %s at %s"
+                                .formatted(what, names, expired ? "expired" : "expires", end),
+                            "Renew it at its CA or, in the directory that 'cluster init' wrote, run",
+                            "holdfast cluster renew --dir .")
+                        .withSince(expired ? end : null));
               }
             });
     return problems;

@@ -3,10 +3,12 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the problems of a job. No command starts a run, because only its owner knows if that is
@@ -16,7 +18,32 @@ final class JobProblems {
   private JobProblems() {}
 
   static List<Problem> of(JobReport job) {
-    return Stream.of(ofState(job), ofSchedule(job)).flatMap(Optional::stream).toList();
+    return Stream.of(ofState(job).map(found -> found.withSince(since(job))), ofSchedule(job))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static @Nullable Instant since(JobReport job) {
+    return switch (job.state()) {
+      case OVERDUE -> job.nextTick();
+      case FAILING -> firstFailure(job.status().runs());
+      case MISSED -> job.status().runs().get(0).scheduled();
+      default -> null;
+    };
+  }
+
+  /** Returns null if the failures may have begun before the oldest run that is kept. */
+  private static @Nullable Instant firstFailure(List<Run> newestFirst) {
+    Instant first = null;
+    for (Run run : newestFirst) {
+      if (run.outcome() == Run.Outcome.FAILED) {
+        first = run.ended();
+      }
+      if (run.outcome() == Run.Outcome.SUCCEEDED || run.number() == 1) {
+        return first;
+      }
+    }
+    return null;
   }
 
   private static Optional<Problem> ofSchedule(JobReport job) {

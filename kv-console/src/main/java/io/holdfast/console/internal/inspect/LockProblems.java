@@ -50,7 +50,8 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
             lock,
             title(lock) + " is blocked by a key that no lock client wrote",
             "Delete that key and its value",
-            evict(lock, lock.holders().get(0)));
+            evict(lock, lock.holders().get(0)),
+            newest(List.of(lock.holders().get(0), lock.waiters().get(0))));
       } else if (purpose == Purpose.ELECTION
           || (hasJobs && lock.name().equals(JobReport.ELECTION))) {
         checkElection(lock);
@@ -87,7 +88,8 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
             "Deadlock: " + waits + (omitted > 0 ? "; and " + omitted + " more" : ""),
             "Evict the newest holder, which loses its lock",
             evict(victim.lock(), victim.holder()),
-            Map.of("view", "locks", "bucket", bucket)));
+            Map.of("view", "locks", "bucket", bucket),
+            newest(cycle.stream().map(Edge::ticket).toList())));
   }
 
   private void checkElection(LockState election) {
@@ -120,15 +122,21 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
                   age(first),
                   holder == null ? "" : "; " + holder.label() + " has held it for " + age(holder)),
           INSPECT,
-          why(lock));
+          why(lock),
+          first.details().since());
     } else if (holder != null && holder.details().grip() == Grip.HELD && isLong(holder.details())) {
       report(
           Kind.LOCK_LONG_HOLD,
           lock,
           title(lock) + " has been held by " + holder.label() + " for " + age(holder),
           INSPECT,
-          why(lock));
+          why(lock),
+          holder.details().since());
     }
+  }
+
+  private static Instant newest(List<LockEntry> parties) {
+    return Collections.max(parties.stream().map(party -> party.details().since()).toList());
   }
 
   private boolean isLong(LockStatus.Holder party) {
@@ -158,9 +166,11 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
     return bucket.equals(Locks.BUCKET) ? "" : "--bucket=" + bucket + " ";
   }
 
-  private void report(Kind kind, LockState lock, String summary, String remedy, String command) {
+  private void report(
+      Kind kind, LockState lock, String summary, String remedy, String command, Instant since) {
     found.accept(
-        new Problem(kind, bucket, lock.name(), summary, remedy, command, route("locks", lock)));
+        new Problem(
+            kind, bucket, lock.name(), summary, remedy, command, route("locks", lock), since));
   }
 
   private Map<String, String> route(String view, LockState lock) {

@@ -35,16 +35,13 @@ final class PartitionProblems {
       Trouble trouble = row.trouble();
       if (trouble != null) {
         names.computeIfAbsent(trouble.cause(), cause -> new ArrayList<>()).add(row.name());
-        first.computeIfAbsent(
-            trouble.cause(),
-            cause -> "'" + row.name() + "': " + Problems.message(trouble.reason()));
+        first.computeIfAbsent(trouble.cause(), cause -> Problems.message(trouble.reason()));
       }
     }
     names.forEach(
         (cause, troubled) -> {
-          String summary =
-              some(troubled, set) + ", " + (troubled.size() == 1 ? "is " : "are ") + cause.id();
-          problems.add(troubled(cause, set, summary + "; " + first.get(cause)));
+          String which = troubled.size() == 1 ? ": " : "; the first: ";
+          problems.add(troubled(cause, set, some(troubled, set) + which + first.get(cause)));
         });
     if (!set.troubledWorkers().isEmpty()) {
       problems.add(workers(set));

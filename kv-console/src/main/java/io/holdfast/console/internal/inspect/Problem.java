@@ -1,7 +1,9 @@
 package io.holdfast.console.internal.inspect;
 
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that needs an operator's attention. Immutable.
@@ -13,6 +15,7 @@ import java.util.Map;
  * @param command a shell command that is safe to paste: it repairs the problem and loses only what
  *     {@code remedy} names or, if the right repair is unknown, it shows the facts
  * @param details the console route of the page with the details
+ * @param since when it began, or null if the store does not record that
  */
 public record Problem(
     Kind kind,
@@ -21,9 +24,25 @@ public record Problem(
     String summary,
     String remedy,
     String command,
-    Map<String, String> details) {
+    Map<String, String> details,
+    @Nullable Instant since) {
   public Problem {
     details = Map.copyOf(details);
+  }
+
+  Problem(
+      Kind kind,
+      String bucket,
+      String name,
+      String summary,
+      String remedy,
+      String command,
+      Map<String, String> details) {
+    this(kind, bucket, name, summary, remedy, command, details, null);
+  }
+
+  Problem withSince(@Nullable Instant time) {
+    return new Problem(kind, bucket, name, summary, remedy, command, details, time);
   }
 
   /** The kinds, most urgent first. Scripts rely on their {@linkplain #id names}. */
@@ -31,6 +50,8 @@ public record Problem(
     NO_LEADER(true),
     NODE_DOWN(true),
     NODE_NOT_READY(true),
+    NODE_LINK_BROKEN(true),
+    NODE_FILES_REFUSED(true),
     CERTIFICATE_EXPIRED(true),
     STORE_FULL(true),
     DEADLOCK(true),

@@ -11,6 +11,7 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.schedule.internal.model.JobReport;
@@ -51,6 +52,11 @@ public final class Problems {
   /** Checks the leader and the nodes. */
   public void checkNodes(ClusterStatus status) {
     ClusterProblems.of(status).forEach(this::add);
+  }
+
+  /** Checks the links between the nodes, and their files on disk. */
+  public void checkRestarts(ClusterStatus status, List<RestartReport> reports) {
+    RestartProblems.of(status, reports).forEach(this::add);
   }
 
   /** Checks the nodes' certificates and users. */

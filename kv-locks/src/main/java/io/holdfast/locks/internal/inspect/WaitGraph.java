@@ -25,8 +25,8 @@ public final class WaitGraph {
   private final IdentityHashMap<LockState, List<Edge>> edges = new IdentityHashMap<>();
   private final Set<LockState> deadlocked = identitySet();
 
-  /** A holder of {@code lock} whose thread waits for {@code awaited}. */
-  public record Edge(LockState lock, LockEntry holder, LockState awaited) {}
+  /** A holder of {@code lock} whose thread waits for {@code awaited} with {@code ticket}. */
+  public record Edge(LockState lock, LockEntry holder, LockState awaited, LockEntry ticket) {}
 
   /**
    * The locks that keep a lock unavailable.
@@ -51,7 +51,7 @@ public final class WaitGraph {
             && !LockRecord.isResting(holder.entry())) {
           edges
               .computeIfAbsent(lock, key -> new ArrayList<>())
-              .add(new Edge(lock, holder, ticket.lock()));
+              .add(new Edge(lock, holder, ticket.lock(), ticket.waiter()));
         }
       }
     }

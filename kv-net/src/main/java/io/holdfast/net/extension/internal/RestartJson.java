@@ -1,0 +1,47 @@
+package io.holdfast.net.extension.internal;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.cluster.RestartReport.Trust;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.json.JsonFields;
+import java.util.List;
+
+/** Encodes and decodes the nodes' restart reports. */
+public final class RestartJson {
+  /** The flag of the request, and the field of the reply. */
+  public static final String FIELD = "restart";
+
+  private RestartJson() {}
+
+  public static Bytes write(List<RestartReport> reports) {
+    return JsonBody.of(body -> body.objects(FIELD, reports, RestartJson::write));
+  }
+
+  private static void write(JsonBody out, RestartReport report) {
+    out.text("node", report.node())
+        .texts("unreachable", report.unreachable())
+        .text("refusal", report.refusal())
+        .texts("chain", report.now().chain())
+        .texts("cas", report.now().authorities())
+        .texts("next_chain", report.next().chain())
+        .texts("next_cas", report.next().authorities());
+  }
+
+  /** Returns no report for the reply of a release before 0.6.0. */
+  public static List<RestartReport> read(JsonFields fields) {
+    if (!fields.has(FIELD)) {
+      return List.of();
+    }
+    return fields.objects(FIELD).stream()
+        .map(
+            node ->
+                new RestartReport(
+                    node.text("node"),
+                    node.texts("unreachable"),
+                    node.text("refusal"),
+                    new Trust(node.texts("chain"), node.texts("cas")),
+                    new Trust(node.texts("next_chain"), node.texts("next_cas"))))
+        .toList();
+  }
+}

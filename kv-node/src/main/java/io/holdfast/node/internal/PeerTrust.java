@@ -1,0 +1,58 @@
+package io.holdfast.node.internal;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.cluster.RestartReport.Trust;
+import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.raft.PeerTls;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Summarizes a node's certificates for peers, so that two nodes' files can be compared. */
+final class PeerTrust {
+  private PeerTrust() {}
+
+  /**
+   * Reads the files.
+   *
+   * @throws InvalidArgumentException if one is unusable
+   */
+  static Trust read(@Nullable PeerTls files) {
+    if (files == null) {
+      return Trust.NONE;
+    }
+    var chain = new ArrayList<>(CertificateExpiry.certificates(files.certificate()));
+    List<X509Certificate> authorities = CertificateExpiry.certificates(files.authorities());
+    for (int i = 0; i < chain.size(); i++) {
+      for (X509Certificate authority : authorities) {
+        if (!chain.contains(authority) && isSignedBy(chain.get(i), authority)) {
+          chain.add(authority);
+        }
+      }
+    }
+    return new Trust(digests(chain), digests(authorities));
+  }
+
+  private static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
+    if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherKey) {
+      return false;
+    }
+  }
+
+  /** The digests only name keys in a report; no access depends on them. */
+  private static List<String> digests(List<X509Certificate> certificates) {
+    return certificates.stream()
+        .map(each -> UUID.nameUUIDFromBytes(each.getPublicKey().getEncoded()).toString())
+        .distinct()
+        .toList();
+  }
+}

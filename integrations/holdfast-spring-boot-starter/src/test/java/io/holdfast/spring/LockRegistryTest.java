@@ -22,7 +22,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** What only Spring Integration 7 has is tested by {@code build/spring/registry}. */
+/** Tests the lock registry. {@code build/spring/registry} covers Spring Integration 7. */
 @Timeout(30)
 class LockRegistryTest {
   private static ConfigurableApplicationContext context;

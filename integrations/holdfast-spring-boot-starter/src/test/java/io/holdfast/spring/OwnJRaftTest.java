@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lives here so that the tests of kv-raft keep running without Bolt, as the server does. */
+/** Tests a node in an application that uses JRaft itself. The tests of kv-raft run without Bolt. */
 @Tag("extended")
 @Timeout(60)
 class OwnJRaftTest {

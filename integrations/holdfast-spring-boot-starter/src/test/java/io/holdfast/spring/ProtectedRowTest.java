@@ -40,7 +40,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.retry.interceptor.RetryOperationsInterceptor;
+import org.springframework.samples.SampleRetry;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -221,7 +221,7 @@ class ProtectedRowTest {
       advisor =
           new DefaultPointcutAdvisor(
               AnnotationMatchingPointcut.forMethodAnnotation(DistributedLock.class),
-              new RetryOperationsInterceptor());
+              new SampleRetry());
       setBeforeExistingAdvisors(true);
     }
   }

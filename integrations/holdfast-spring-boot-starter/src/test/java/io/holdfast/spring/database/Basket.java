@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.hibernate.annotations.ColumnTransformer;
 import org.hibernate.annotations.Formula;
 
-/** An entity with the mappings that make a row hard to compare with its loaded state. */
+/** An entity with unusual mappings, none of which a lock may disturb. */
 @Entity
 @Table(name = "basket")
 class Basket {

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What is done to a cluster. A fault is injected, stays for a while, and is healed; each says so
- * when it could not be what it is meant to be, and is then not counted.
+ * A fault that is injected into a cluster and later healed. One that could not be injected is not
+ * counted.
  */
 enum Fault {
   /** SIGKILL of one node. */
@@ -49,6 +49,8 @@ enum Fault {
   SLOW_DISK,
   /** Each sync of the leader takes 2 s, and it has to hand over. */
   SLOW_LEADER,
+  /** The leader's reads block while it brings a follower up to date. */
+  BLOCKED_READ,
   /** Two disk or process faults in turn, with a recovery between them. */
   TWO_IN_TURN,
   /** A disk fault, and then another fault of the same node. */
@@ -142,6 +144,7 @@ enum Fault {
       case CUTS -> LinkFaults.cuts(cluster.net());
       case SLOW_DISK -> DiskFaults.slow(cluster, leader(cluster));
       case SLOW_LEADER -> DiskFaults.slowLeader(cluster, leader(cluster));
+      case BLOCKED_READ -> BlockedRead.play(cluster, leader(cluster), random);
       case TWO_IN_TURN -> FaultSequence.play(cluster, random, true);
       case TWO_AT_ONE_NODE -> FaultSequence.play(cluster, random, false);
       case BULK_WRITES -> LoadFaults.bulkWrites(cluster);

@@ -41,19 +41,27 @@ final class FaultCluster implements AutoCloseable {
 
   private final Path directory;
   private final FaultNet net;
+  private final String jvmOptions;
   private final Map<Integer, ServerProcess> nodes = new ConcurrentHashMap<>();
   private final Map<Integer, String> tokens = new HashMap<>();
   private final Set<Integer> moved = new HashSet<>();
   private final ThreadScheduler scheduler = ThreadScheduler.create("fault-mix");
 
-  private FaultCluster(Path directory, FaultNet net) {
+  private FaultCluster(Path directory, FaultNet net, String jvmOptions) {
+    this.jvmOptions = jvmOptions;
     this.directory = directory;
     this.net = net;
   }
 
   /** Starts all nodes on directories below {@code directory}; none is left when one does not. */
   static FaultCluster start(Path directory) throws IOException, InterruptedException {
-    var cluster = new FaultCluster(directory, FaultNet.open(directory));
+    return start(directory, "");
+  }
+
+  /** Like {@link #start(Path)}, with further options for the JVM of each node. */
+  static FaultCluster start(Path directory, String jvmOptions)
+      throws IOException, InterruptedException {
+    var cluster = new FaultCluster(directory, FaultNet.open(directory), jvmOptions);
     try {
       cluster.startAll("--new-cluster");
       return cluster;
@@ -97,7 +105,7 @@ final class FaultCluster implements AutoCloseable {
   private ServerProcess start(int node, List<String> environment, String... more)
       throws IOException {
     var program = new ArrayList<>(List.of("env"));
-    program.add("JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + net.hosts(node));
+    program.add("JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + net.hosts(node) + " " + jvmOptions);
     program.addAll(environment);
     var options = new ArrayList<>(List.of("--host", net.host(node), "--node", "n" + node));
     options.addAll(List.of("--client-advertise", net.advertised(node)));

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Episode after episode on one cluster, for so long; says what it does, and with which seed. */
+/** Plays episodes of faults on one cluster for a given time, and reports each with its seed. */
 final class FaultMix {
   /** On a slow machine a short mix takes longer rather than show nothing. */
   private static final int LEAST = 2;
@@ -60,11 +60,15 @@ final class FaultMix {
   List<String> play() throws IOException, InterruptedException {
     end = System.nanoTime() + time.toNanos();
     out.accept("fault mix: seed " + seed + ", " + time + ", files in " + directory);
-    try (var cluster = FaultCluster.start(directory)) {
+    // Flight Recorder costs each start of a node about a second of CPU, so a short mix goes
+    // without.
+    String options = time.toMinutes() >= 2 ? EventLoopAgent.install(directory) : "";
+    try (var cluster = FaultCluster.start(directory, options)) {
       while (goesOn()) {
         play(cluster);
       }
     }
+    note(episodes, EventLoopAgent.findings(directory));
     out.accept(summary());
     return violations;
   }

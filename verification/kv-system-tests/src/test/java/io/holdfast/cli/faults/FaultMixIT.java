@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real servers under faults: one episode of them by default; an hour with {@code
- * -Dholdfast.faults.seconds=3600}; see docs/reference/guarantees.md.
+ * Checks the guarantees on server processes under random faults, for {@code
+ * -Dholdfast.faults.seconds}.
  */
 @Tag("G1")
 @Tag("G2")
@@ -56,6 +56,7 @@ class FaultMixIT {
       // Each of these stands for many combinations.
       kinds.addAll(
           List.of(Fault.TWO_IN_TURN, Fault.TWO_IN_TURN, Fault.TWO_IN_TURN, Fault.TWO_AT_ONE_NODE));
+      kinds.addAll(List.of(Fault.BLOCKED_READ, Fault.BLOCKED_READ));
     }
     if (!only.isEmpty()) {
       kinds = Arrays.stream(only.split(",")).map(Fault::valueOf).toList();

@@ -136,6 +136,20 @@ final class ClusterProcesses implements AutoCloseable {
     }
   }
 
+  /** Returns the samples on a node's {@code /metrics} page. */
+  List<String> metrics(int node) throws IOException, InterruptedException {
+    var request =
+        HttpRequest.newBuilder(
+                URI.create("http://" + host + ":" + ports(node).pages() + "/metrics"))
+            .timeout(LONG)
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.ofString())
+        .body()
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .toList();
+  }
+
   /** The status; 0 while nobody listens. */
   private int answer(HttpRequest request, AtomicReference<String> last)
       throws InterruptedException {

@@ -36,6 +36,21 @@ final class PendingCall implements Overdue.Renewal {
   /** Lets the replies to one batch arrive before a late write of that batch is sent again. */
   private static final long SAME_BATCH_NANOS = Duration.ofMillis(50).toNanos();
 
+  private enum Phase {
+    /** The last attempt may still be answered. */
+    SENT,
+    /** The last attempt is overdue, but so is an earlier write, whose reply may come with it. */
+    LATE,
+    /** The next attempt waits for its time. */
+    BACKING_OFF,
+    /** The next attempt waits for the earlier writes to finish. */
+    HELD;
+
+    boolean needsAttempt() {
+      return this == BACKING_OFF || this == HELD;
+    }
+  }
+
   private final Call call;
   private final Transport transport;
   private final Clock clock;
@@ -56,13 +71,11 @@ final class PendingCall implements Overdue.Renewal {
   /** The attempt in the current chain. The failure of another one causes no retry. */
   private int chained;
 
-  /** Whether the next attempt waits for the earlier writes to finish. */
-  private boolean held;
+  private Phase phase = Phase.SENT;
 
   /** Whether the last attempt was refused because the server's disk is full. */
   private boolean noSpace;
 
-  private boolean backingOff;
   private boolean existenceChecked;
   private @Nullable WireError lastError;
   private int retries;
@@ -211,7 +224,7 @@ final class PendingCall implements Overdue.Renewal {
   void retryAfterReconnect() {
     mailbox.execute(
         () -> {
-          if (order == null && !outcome.isDone() && (backingOff || canRetry())) {
+          if (order == null && !outcome.isDone() && (phase.needsAttempt() || canRetry())) {
             attempt();
           }
         });
@@ -237,9 +250,9 @@ final class PendingCall implements Overdue.Renewal {
       return;
     }
     if (order != null && !order.isOldest(this)) {
-      held = true;
+      phase = phase.needsAttempt() ? Phase.HELD : Phase.LATE;
       dueIn(left());
-    } else if (order != null && backingOff) {
+    } else if (order != null && phase.needsAttempt()) {
       order.restart();
     } else if (transport.connected()) {
       send(nextMessage());
@@ -285,23 +298,21 @@ final class PendingCall implements Overdue.Renewal {
   /** Waits for the next chain, because an earlier write failed with {@code cause}, if not null. */
   void hold(@Nullable WireError cause) {
     lastError = cause == null ? lastError : cause;
-    backingOff = true;
-    held = true;
+    phase = Phase.HELD;
     dueIn(left());
   }
 
   /** Called when all earlier writes have finished. */
   void becameOldest() {
-    if (held && backingOff) {
+    if (phase == Phase.HELD) {
       attempt();
-    } else if (held) {
+    } else if (phase == Phase.LATE) {
       dueIn(Math.min(left(), SAME_BATCH_NANOS));
     }
   }
 
   private void send(Transport.Outgoing message) {
-    backingOff = false;
-    held = false;
+    phase = Phase.SENT;
     noSpace = false;
     subject = message.subject();
     sentNanos = clock.nanos();
@@ -425,7 +436,7 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Handles the end of a backoff or an attempt timeout. */
   private void due() {
-    if (backingOff || canRetry() || left() <= 0) {
+    if (phase.needsAttempt() || canRetry() || left() <= 0) {
       attempt();
     } else {
       dueIn(left());
@@ -436,8 +447,7 @@ final class PendingCall implements Overdue.Renewal {
     if (order != null) {
       order.interrupt(lastError);
     }
-    held = false;
-    backingOff = true;
+    phase = Phase.BACKING_OFF;
     long pause = backoff.apply(++retries) * 1_000_000;
     if (order != null && order.waitsForSpace()) {
       // A long pause would use up the time that giveUp() leaves to a delete.

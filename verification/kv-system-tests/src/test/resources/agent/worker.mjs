@@ -1,4 +1,4 @@
-// Uses the lock of docs/reference/agent.md. With a counter's address it increments that; without, it holds on.
+// Uses the lock of samples/src/agent. With a counter's address it increments that; without, it holds on.
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withLock } from "./lock.mjs";

@@ -11,7 +11,9 @@ import picocli.CommandLine.Parameters;
 /** Adds a node. */
 @Command(
     name = "add",
-    description = "Add a node to the cluster and print its join token.",
+    description =
+        "Add a node to the cluster and print its join token. "
+            + "Exits with 1 if it exists; 'cluster heal' replaces a lost token.",
     footer = {
       "%nStart the node on an empty directory with 'holdfast server --node NODE --join"
           + " TOKEN'. It catches up from the leader before it can vote. A two-node cluster"

@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "remove",
     description = {
-      "Remove a node from the cluster.",
+      "Remove a node from the cluster. "
+          + "Send this to another node. Fails if no reachable majority would remain, or while another node is leaving.",
       "The node may be down. If it is running, stop it only after this command has returned."
     })
 final class RemoveCommand extends NodeCommand<Void> {

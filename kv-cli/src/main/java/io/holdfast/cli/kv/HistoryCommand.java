@@ -9,7 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Prints the retained history of a key, oldest first. */
-@Command(name = "history", description = "Print the history of a key, oldest first.")
+@Command(
+    name = "history",
+    description =
+        "Print the history of a key, oldest first. "
+            + "Exits with 1 if it has none, as after it has expired.")
 final class HistoryCommand extends BucketCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
   private String key;

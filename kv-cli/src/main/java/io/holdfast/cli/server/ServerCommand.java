@@ -131,7 +131,9 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--scrub-every",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Pause between background integrity checks of the data files (default: 1h).")
+      description =
+          "Pause between background integrity checks of the data files (default: 1h). They read"
+              + " 4 MiB/s, and the server exits with code 7 if they find damage.")
   private @Nullable Duration scrubEvery;
 
   @Option(

@@ -9,7 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Changes some settings in one transaction. */
-@Command(name = "set", description = "Change settings in one transaction.")
+@Command(
+    name = "set",
+    description = "Change settings in one transaction. " + "Warns if a staged change hides one.")
 final class SetCommand extends ChangeCommand {
   @Mixin private DiffPrinter difference;
 

@@ -66,9 +66,9 @@ class AgentIT {
       var address = freeAddress();
       Process agent = agent(node.url().orElseThrow(), address);
       Files.writeString(directory.resolve("example.py"), example("python", address));
-      Files.writeString(directory.resolve("example.go"), example("go", address));
-      Files.writeString(directory.resolve("lock.mjs"), example("js", address));
-      Files.writeString(directory.resolve("example.mjs"), example("js", "./lock.mjs", address));
+      Files.writeString(directory.resolve("example.go"), sample("example.go", address));
+      Files.writeString(directory.resolve("lock.mjs"), sample("lock.mjs", address));
+      Files.writeString(directory.resolve("example.mjs"), sample("example.mjs", address));
 
       String hold = "\\{\"id\":.*\"token\":\"" + TOKEN + "\",.*";
       assertLinesMatch(
@@ -270,6 +270,11 @@ class AgentIT {
         .replace(DOCUMENTED_ADDRESS, agent.getHostString() + ":" + agent.getPort());
   }
 
+  private static String sample(String file, InetSocketAddress agent) throws IOException {
+    return Files.readString(Path.of("../../samples/src/agent", file))
+        .replace(DOCUMENTED_ADDRESS, agent.getHostString() + ":" + agent.getPort());
+  }
+
   private void buildWorkers(InetSocketAddress pythonAgent, InetSocketAddress goAgent)
       throws Exception {
     for (String file : List.of("worker.py", "worker.go", "worker.mjs")) {
@@ -278,8 +283,8 @@ class AgentIT {
     Files.writeString(directory.resolve("example.py"), example("python", pythonAgent));
     Files.writeString(
         directory.resolve("example.go"),
-        example("go", goAgent).replace("func main()", "func example()"));
-    Files.writeString(directory.resolve("lock.mjs"), example("js", pythonAgent));
+        sample("example.go", goAgent).replace("func main()", "func example()"));
+    Files.writeString(directory.resolve("lock.mjs"), sample("lock.mjs", pythonAgent));
     run("go", "build", "-o", goWorker(), "worker.go", "example.go");
   }
 

@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Measures many leases and a large group on three node processes; see docs/contributing/recipes.md.
- */
+/** Measures many leases and a large group on three node processes. */
 @Tag("soak")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LeaseScaleIT {

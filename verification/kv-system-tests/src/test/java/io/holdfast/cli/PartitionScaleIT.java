@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures a large set of partitions on three node processes; see docs/contributing/recipes.md. */
+/** Measures a large set of partitions on three node processes. */
 @Tag("soak")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PartitionScaleIT {

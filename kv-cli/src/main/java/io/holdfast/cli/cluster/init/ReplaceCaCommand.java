@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "replace-ca",
     description = {
       "Replace the CA and every node's key, in three stages.",
-      "Each stage prints what to do before the next. Holders keep their locks."
+      "Each stage prints what to do before the next. "
+          + "A stage that is out of order exits with 1. Holders keep their locks."
     },
     footer = "%nExample: holdfast cluster replace-ca --dir secure trust")
 public final class ReplaceCaCommand extends DirectoryCommand {

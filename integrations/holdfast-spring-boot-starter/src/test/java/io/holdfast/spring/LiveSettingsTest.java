@@ -149,6 +149,21 @@ class LiveSettingsTest {
   }
 
   @Test
+  void shouldRefuseAStagedChangeThatABeanReadsThroughAPlaceholder() throws Exception {
+    writer.edit().put("mail.port", "${ports.smtp}").put("ports.smtp", 25).commit();
+    var rollout = Rollout.on(bucket);
+    try (var context = start(Mailing.class)) {
+      rollout.stage(writer.edit().put("ports.smtp", "many"), Audience.percent(100));
+      var change = rollout.staged().orElseThrow();
+      Eventually.until(
+          Duration.ofSeconds(20),
+          "the refusal",
+          () -> !Fleet.of(node.store(), "shop").refusalsOf(change).isEmpty());
+      assertEquals("25", context.getEnvironment().getProperty("mail.port"));
+    }
+  }
+
+  @Test
   void shouldConvertSettingsWithTheApplicationsConversionService() throws Exception {
     writer.edit().put("mail.port", "smtp").commit();
     try (var context = start(Converting.class)) {
@@ -237,7 +252,7 @@ class LiveSettingsTest {
     }
   }
 
-  /** Spring Cloud 5.1 restores a default, and 4.3 does not. */
+  /** Spring Cloud 5.1 removes the entry of a map, and 4.3 does not. */
   @Test
   void shouldFollowARollbackOrReportIt() throws Exception {
     long good = writer.edit().put("mail.port", 26).commit();
@@ -255,12 +270,10 @@ class LiveSettingsTest {
       changes.acquire();
 
       var kept = new ArrayList<String>();
-      if (limits.getMaxParallel() != 8) {
-        kept.add("limits.max-parallel");
-      }
       if (!limits.getTenants().isEmpty()) {
         kept.add("limits.tenants.eu.west");
       }
+      Applications.await("the default", () -> limits.getMaxParallel() == 8);
       awaitRestartKeys(kept.toArray(String[]::new));
       assertEquals(kept.size(), log.count("needs a restart"));
     }

@@ -9,9 +9,11 @@ import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,7 +119,9 @@ final class CheckedImport {
     changed.forEach(key -> LogLevels.apply(key, context));
     if (!changed.isEmpty()) {
       Runnable refresh = () -> context.publishEvent(new ConfigChangedEvent(bucket(), changed));
-      unapplied.around(changed, refresh, ((DefaultConfigView) view)::reportNeedRestart);
+      var deleted = new TreeSet<>(changed);
+      deleted.removeAll(values.keySet());
+      unapplied.around(changed, deleted, refresh, ((DefaultConfigView) view)::reportNeedRestart);
     }
   }
 
@@ -135,7 +139,14 @@ final class CheckedImport {
               revision,
               bucket(),
               why);
-          rejections.put(target.prefix().toString(), new ConfigValue.Rejection(revision, why));
+          var rejection = new ConfigValue.Rejection(revision, why);
+          rejections.put(target.prefix().toString(), rejection);
+          // A rollout is judged by the names of the rejections, so name its other keys too.
+          for (String key : check.placeholders(imported, seen, target)) {
+            if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
+              rejections.putIfAbsent(key, rejection);
+            }
+          }
         });
     ((DefaultConfigView) view).reportRejections(rejections);
   }

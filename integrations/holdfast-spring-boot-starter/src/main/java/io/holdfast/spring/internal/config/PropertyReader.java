@@ -20,6 +20,10 @@ final class PropertyReader {
 
   /** Returns the value as text, because its class may lack {@code equals}. */
   static String read(Object bean, ConfigurationPropertyName prefix, String key) {
+    return Arrays.deepToString(new @Nullable Object[] {value(bean, prefix, key)});
+  }
+
+  static @Nullable Object value(Object bean, ConfigurationPropertyName prefix, String key) {
     var name = ConfigurationPropertyName.adapt(key, '.');
     Object value = bean;
     String element = "";
@@ -34,7 +38,7 @@ final class PropertyReader {
         element = "";
       }
     }
-    return Arrays.deepToString(new @Nullable Object[] {value});
+    return value;
   }
 
   private static @Nullable Object child(Object parent, String name) {

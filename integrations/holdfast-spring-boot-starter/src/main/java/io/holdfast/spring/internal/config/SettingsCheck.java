@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -26,6 +29,7 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.validation.FieldError;
@@ -90,19 +94,43 @@ final class SettingsCheck {
 
   /** Returns the reason for each bean that would not accept the values. */
   Map<Target, String> problems(BucketImport imported, Map<String, Object> values) {
+    return problems(imported, values, targets, name -> {});
+  }
+
+  /** Returns the names that the placeholders in a bean's values refer to. */
+  Set<String> placeholders(BucketImport imported, Map<String, Object> values, Target target) {
+    var names = new TreeSet<String>();
+    var unused = problems(imported, values, List.of(target), names::add);
+    return names;
+  }
+
+  private Map<Target, String> problems(
+      BucketImport imported,
+      Map<String, Object> values,
+      List<Target> tried,
+      Consumer<String> onPlaceholder) {
     var sources = new MutablePropertySources();
     context.getEnvironment().getPropertySources().stream()
         .filter(
             source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
         .forEach(sources::addLast);
     imported.apply(values, sources);
+    var observed = new MutablePropertySources(sources);
+    observed.addFirst(
+        new PropertySource<>("placeholders") {
+          @Override
+          public @Nullable Object getProperty(String name) {
+            onPlaceholder.accept(name);
+            return null;
+          }
+        });
     var binder =
         new Binder(
             ConfigurationPropertySources.from(sources),
-            new PropertySourcesPlaceholdersResolver(sources),
+            new PropertySourcesPlaceholdersResolver(observed),
             conversion);
     var problems = new LinkedHashMap<Target, String>();
-    for (Target target : targets) {
+    for (Target target : tried) {
       if (target.type.getName().startsWith("org.springframework.")
           && values.keySet().stream().noneMatch(target::reads)) {
         continue;

@@ -2,15 +2,21 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /**
  * Finds the changed keys that a properties bean has not followed: it has the same value as before
@@ -18,6 +24,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  */
 final class UnappliedKeys {
   private static final Logger log = LoggerFactory.getLogger(UnappliedKeys.class);
+  private static final String REBINDER = "configurationPropertiesRebinder";
+  private static final Pattern LIST_ELEMENT = Pattern.compile("[.\\[]\\d+\\b");
 
   private record Value(Target target, String key, String text) {}
 
@@ -33,7 +41,8 @@ final class UnappliedKeys {
   }
 
   /** Runs the refresh for a change, and reports all keys that need a restart afterwards. */
-  void around(Set<String> changed, Runnable refresh, Consumer<List<String>> report) {
+  void around(
+      Set<String> changed, Set<String> deleted, Runnable refresh, Consumer<List<String>> report) {
     var keys = new TreeSet<>(changed);
     keys.addAll(unapplied);
     var before = new ArrayList<Value>();
@@ -47,9 +56,36 @@ final class UnappliedKeys {
     }
     try {
       refresh.run();
+      before.stream().filter(old -> deleted.contains(old.key)).forEach(this::restoreDefault);
     } finally {
       report.accept(compare(before, changed));
     }
+  }
+
+  /**
+   * Spring Cloud 5.1 gives a deleted key its default, and 4.3 keeps the last value. Only a single
+   * value is restored, and only where the class itself shows the default.
+   */
+  private void restoreDefault(Value old) {
+    Target target = old.target;
+    Object bean = bean(target);
+    if (bean == null || target.fromFactory() || !beans.containsBean(REBINDER) || !isOutdated(old)) {
+      return;
+    }
+    try {
+      Object fresh = check.freshInstance(target);
+      Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key);
+      if (value != null && !LIST_ELEMENT.matcher(old.key).find() && !isContainer(value)) {
+        new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
+            .bind(target.prefix(), Bindable.ofInstance(bean));
+      }
+    } catch (RuntimeException e) {
+      log.debug("Cannot restore the default of '{}' in bean '{}'", old.key, target.bean(), e);
+    }
+  }
+
+  private static boolean isContainer(Object value) {
+    return value instanceof Collection || value instanceof Map || value.getClass().isArray();
   }
 
   private List<String> compare(List<Value> before, Set<String> changed) {

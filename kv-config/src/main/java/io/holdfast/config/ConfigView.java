@@ -26,6 +26,16 @@ import java.util.function.UnaryOperator;
  * arrive in revision order, and rapid changes may be merged. While the store is unreachable, the
  * view keeps the last known values and {@link #state} reports the outage. An expired key disappears
  * at the next periodic check, or immediately if the bucket writes expiry markers.
+ *
+ * <p>If a bucket has several spellings of a key, the one that the program uses wins. If that is
+ * absent and two others differ, the setting is rejected. Listeners are called with no lock held.
+ * For a slow listener, the old value is the one that it last received, and changes that cancel each
+ * other out cause no call.
+ *
+ * <p>After a restore, the view reverts at once, or within about a minute if the watch cannot detect
+ * it. A recreated bucket that was never written replaces neither the known values nor the local
+ * copy. A named view rewrites its report every 30 s. If it watches only some keys, it can appear
+ * behind until its next check.
  */
 public interface ConfigView extends AutoCloseable {
   /**

@@ -24,6 +24,9 @@ import java.util.concurrent.CompletionStage;
  * BucketConfig.builder("settings").history(20)} keeps the last 20 values of each key. Set the
  * history when you create the bucket. If you raise it later, values that were already dropped look
  * as if they never existed.
+ *
+ * <p>A diff or rollback to a revision inside a transaction fails, and the error names the nearest
+ * valid revisions.
  */
 public final class ConfigWriter {
   /** Limits the attempts of a rollback that conflicts with concurrent writes. */

@@ -9,6 +9,10 @@ import java.util.concurrent.CompletableFuture;
  * A named set of live processes, for service discovery. Each member has a lease with {@link
  * LocksOptions#leaseTtl()} that is renewed in the background, so a member that crashes disappears
  * after that time. A member that loses its lease rejoins with the same ID and value. Thread-safe.
+ *
+ * <p>If the store returns without the members, as after a restore, an observer gives them two TTLs
+ * to rejoin before it reports that they have left. On plain NATS, observers poll five times per
+ * TTL.
  */
 public interface Group {
   /**

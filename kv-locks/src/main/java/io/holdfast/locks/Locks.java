@@ -21,6 +21,10 @@ import java.util.function.UnaryOperator;
  * <p>A store without owned keys and transactions, such as plain NATS, supports only mutexes. There,
  * each hold and waiter has its own lease, FIFO order is approximate, and {@link Mutex#atLeast} is
  * unavailable; see {@code docs/reference/locks.md}.
+ *
+ * <p>A missing bucket is created again. Callbacks have the context class loader of the thread that
+ * created the client, and inherit no thread-locals. The client's threads end when it closes, and
+ * {@link #close} waits for the release even on an interrupted thread.
  */
 public interface Locks extends AutoCloseable {
   /**

@@ -19,6 +19,9 @@ import java.util.function.UnaryOperator;
  * calling {@link #start(Job...) start}. Those operations fail like those of a {@link
  * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no process has
  * registered the job yet.
+ *
+ * <p>A run costs about eight small requests, and an idle job one a minute. When several ticks
+ * become due during a run, all but the latest are counted as skipped.
  */
 public interface Jobs extends AutoCloseable {
   /** The default bucket for jobs and their election. */

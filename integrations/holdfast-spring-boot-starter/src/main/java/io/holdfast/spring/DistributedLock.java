@@ -22,6 +22,10 @@ import org.springframework.core.annotation.AliasFor;
  * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran. A
  * transaction rolls back if the lock is known to be lost when it commits, and the exception's
  * {@code outcome} says whether the work was committed.
+ *
+ * <p>Nested calls that share a lock run one at a time. An {@code async} method stays on the
+ * caller's thread if the caller has a transaction or already holds the lock. A fenced method
+ * succeeds once its own transaction has committed, even if the lock is lost at that moment.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

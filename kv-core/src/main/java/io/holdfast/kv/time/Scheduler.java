@@ -12,6 +12,9 @@ import java.util.concurrent.Executor;
  * <p>After shutdown, {@link #execute} throws {@link
  * java.util.concurrent.RejectedExecutionException} and {@link #schedule} drops the task. Neither
  * may fail otherwise: if no thread is available, the task waits.
+ *
+ * <p>An implementation should override {@link #repeat} with a timer that keeps running without
+ * allocating memory, so that clients recover from an {@link OutOfMemoryError}.
  */
 public interface Scheduler extends Executor {
   /** Returns the clock used to measure delays. */

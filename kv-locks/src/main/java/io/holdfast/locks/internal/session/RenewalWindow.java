@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * would also get their retries, and would fall behind until every lease had expired.
  *
  * <p>Confined to the session's mailbox.
+ *
+ * <p>If the store is too slow even for that, some leases are lost and left to expire, because
+ * deleting them would delay more renewals. Explicit renewals get every other turn.
  */
 final class RenewalWindow {
   /** Fills a server's batches, yet takes a slow store less than a retry interval to answer. */

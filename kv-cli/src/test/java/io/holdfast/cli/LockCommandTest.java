@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The commands that look at locks from outside: what they print, and how they exit. */
+/** Tests the output and exit codes of the commands that inspect locks. */
 @Timeout(60)
 @Tag("extended")
 class LockCommandTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people read who mistype a command line or ask for help; no server is needed for that. */
+/** Tests the help and the usage errors, without a server. */
 @Timeout(30) // A server that is not refused would run on.
 @Tag("extended")
 class UsageTest {

@@ -20,10 +20,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LLL_Result;
 
-/**
- * Claim: a value that is asked for while its key changes ends at what the key has become, as does
- * the view.
- */
+/** Tests that a value which is bound while its key changes ends at the new value. */
 @JCStressTest
 @Outcome(id = "1, 2, 2", expect = ACCEPTABLE, desc = "bound before the change")
 @Outcome(id = "2, 2, 2", expect = ACCEPTABLE, desc = "bound after the change")

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What is answered from memory, and what is not. */
+/** Tests which reads the cache answers from memory. */
 class CachedBucketTest {
   private final VirtualScheduler time = new VirtualScheduler(6);
   private final KeyValueStore store = InMemoryStore.open(time);

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Several keys written as one, and what was brought back. */
+/** Tests atomic edits and rollbacks. */
 class ConfigWriterTest {
   private final ConfigWorld world = new ConfigWorld();
   private final ConfigWriter writer = ConfigWriter.on(world.bucket);

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What instances say of the configuration that they run, over a simulated network. */
+/** Tests the instance reports over a simulated network. */
 class FleetTest {
   private static final Duration SOON = Duration.ofSeconds(5);
 

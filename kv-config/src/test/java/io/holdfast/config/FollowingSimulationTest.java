@@ -14,10 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many seeded schedules of a network that loses, delays and doubles messages, with a leader that
- * changes and a client that is cut off: a view never shows a part of a transaction, never goes
- * back, and ends at what the store has. Every other one has no checks between changes to help it.
- * {@code -Dholdfast.schedules=N} runs more of them, {@code -Dholdfast.seed=S} a single one.
+ * Tests in seeded simulations of a faulty network that a view shows no partial transaction, never
+ * goes back, and ends at the stored values. {@code -Dholdfast.schedules=N} sets the number of
+ * seeds, and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("extended")
 class FollowingSimulationTest {

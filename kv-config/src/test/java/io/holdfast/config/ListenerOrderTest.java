@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Who begins to listen while a change is told. */
+/** Tests listeners that are added during a notification. */
 class ListenerOrderTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Who hears of changes, of which, and in what order. */
+/** Tests which listeners are notified of which changes, and in what order. */
 class ListenersTest {
   private final ConfigWorld world = new ConfigWorld();
   private final ConfigView view = world.view();

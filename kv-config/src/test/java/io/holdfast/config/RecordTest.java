@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Records made of keys: what they take, what they refuse, and that they change as a whole. */
+/** Tests binding keys to records, which change atomically. */
 class RecordTest {
   private final ConfigWorld world = new ConfigWorld();
 

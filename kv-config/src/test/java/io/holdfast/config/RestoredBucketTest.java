@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An older copy of the store is put back under a running view: revisions are lower than before. */
+/** Tests a running view while its store is restored from an older copy. */
 class RestoredBucketTest {
   private static final Duration TRAVEL = Duration.ofSeconds(1);
 

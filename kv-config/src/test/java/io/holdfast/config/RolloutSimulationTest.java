@@ -15,11 +15,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many seeded schedules of a network that loses, delays and doubles messages, with a leader that
- * changes, while changes are staged and then promoted or dropped: who is not to see a staged change
- * never does, who is to see it does, nobody sees a part of one, and in the end all have what was
- * promoted last. {@code -Dholdfast.schedules=N} runs more of them, {@code -Dholdfast.seed=S} a
- * single one.
+ * Tests in seeded simulations of a faulty network that only its audience sees a staged change,
+ * always whole, and that all instances end at the promoted values. {@code -Dholdfast.schedules=N}
+ * sets the number of seeds, and {@code -Dholdfast.seed=S} runs one.
  */
 class RolloutSimulationTest {
   private static final int SCHEDULES =

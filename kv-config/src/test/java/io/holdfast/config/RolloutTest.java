@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A change that some instances see first. */
+/** Tests staged changes. */
 class RolloutTest {
   private static final Duration REPORTED = Duration.ofSeconds(5);
 

@@ -11,10 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * A store where changes come so fast that its watches never say that they have told all, and whose
- * listings are a second old when they arrive.
- */
+/** Tests a view on a store whose watches never catch up and whose listings arrive a second late. */
 class SlowListingsTest {
   private static final Duration SLOW = Duration.ofSeconds(1);
 

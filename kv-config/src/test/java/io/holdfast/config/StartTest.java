@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A service that starts and runs while its store is away, over a simulated network. */
+/** Tests a view that starts and runs while its store is unreachable. */
 class StartTest {
   private static final String BUCKET = SettingsWriter.BUCKET;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Headers that tell what an entry is, among those of an application. */
+/** Tests reserved headers beside an application's own. */
 class ReservedHeadersTest {
   @Test
   void shouldFindTheFirstReservedHeader() {

@@ -15,8 +15,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZL_Result;
 
 /**
- * Claim: a campaign that is withdrawn while the office comes to it leads, and its caller knows, or
- * it leaves the office vacant.
+ * Tests that a campaign which is cancelled as it wins either returns its leadership or releases it.
  */
 @JCStressTest
 @Outcome(id = "true, vacant", expect = Expect.ACCEPTABLE, desc = "withdrawn, and nobody leads")

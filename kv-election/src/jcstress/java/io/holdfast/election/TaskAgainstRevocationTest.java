@@ -14,8 +14,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZL_Result;
 
 /**
- * Claim: a leader's task that ends while its term does leaves its thread without an interruption,
- * and the end of the candidacy waits for the task and comes.
+ * Tests that a leader's task which returns as its term ends leaks no interrupt, and that the
+ * candidacy still ends.
  */
 @JCStressTest
 @Outcome(

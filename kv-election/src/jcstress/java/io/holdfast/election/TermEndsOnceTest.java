@@ -15,8 +15,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.IL_Result;
 
 /**
- * Claim: a term that two threads end at once, one by its handle and one by pausing the candidacy,
- * is revoked once, and the candidacy stands back.
+ * Tests that a term which two threads end at once, by resigning and by pausing, is revoked once.
  */
 @JCStressTest
 @Outcome(id = "1, Paused", expect = Expect.ACCEPTABLE, desc = "revoked once, and paused")

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Guarantee G31, for those who stand again and again. */
+/** Tests guarantee G31 for candidates that campaign repeatedly. */
 @Tag("G31")
 class CandidacyTest {
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A thread that is interrupted while it campaigns: it needs a real one. */
+/** Tests interrupting a real thread while it campaigns. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 class InterruptedCampaignTest {
   private static final Bytes VALUE = Bytes.utf8("here");

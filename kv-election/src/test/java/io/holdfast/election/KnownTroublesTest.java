@@ -20,12 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * What people report of leader elections in general, one test for each complaint that is not
- * another test's already: {@link CandidacyTest} has candidates that drop out of the race, nobody
- * leading after the data was removed, no election after a loss, and no way to pause or hand over;
- * {@code ElectionSimulationTest} callbacks that are missing, doubled or without a begin.
- */
+/** Tests problems that users of other election libraries have reported. */
 @Tag("G31")
 class KnownTroublesTest {
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a process pays for a thousand elections that it leads. */
+/** Tests the cost of leading a thousand elections in one process. */
 class ManyElectionsTest {
   private static final int ELECTIONS = 1_000;
   private static final long BYTES = 4L * 1024 * 1024;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** With threads, since tasks block theirs: each step waits for the one before, never for time. */
+/** Tests {@code runWhileLeader} on real threads, without waiting for time to pass. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class RunWhileLeaderTest {
   /** Long enough that no term is lost, however busy the machine is. */

@@ -14,8 +14,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
 /**
- * The last participant comes while the first one gives up: both go on, or the last one waits in a
- * new round.
+ * Tests that when the last participant arrives as the first cancels, both pass or the last waits in
+ * a new round.
  */
 @JCStressTest
 @Outcome(id = "passed, passed", expect = Expect.ACCEPTABLE, desc = "the last party arrived first")

@@ -12,9 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
-/**
- * A client is closed while a hold is released and the next acquired: everything ends, and agrees.
- */
+/** Tests closing a client while it releases one hold and acquires the next. */
 @JCStressTest
 @Outcome(
     id = "RELEASED, refused",

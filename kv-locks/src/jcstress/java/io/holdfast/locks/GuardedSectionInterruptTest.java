@@ -13,10 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZL_Result;
 
-/**
- * Claim: a lock that is lost around the end of the task under it interrupts the task's thread
- * inside the task or not at all: nobody finds it interrupted after the section.
- */
+/** Tests that losing a lock as its task ends leaks no interrupt. */
 @JCStressTest
 @Outcome(id = "false, done", expect = Expect.ACCEPTABLE, desc = "the task ended first")
 @Outcome(

@@ -14,8 +14,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LZ_Result;
 
 /**
- * Several mutexes are released as one while their client is closed: nobody is told of a loss that
- * the release does not report.
+ * Tests that releasing a multi-lock while its client closes notifies of no loss that the release
+ * does not report.
  */
 @JCStressTest
 @Outcome(id = "RELEASED, false", expect = Expect.ACCEPTABLE, desc = "released first")

@@ -13,7 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.IZ_Result;
 
-/** Two threads count one latch down at the same time: both count, and who waits goes on. */
+/** Tests that two concurrent count-downs both count, and wake the waiter. */
 @JCStressTest
 @Outcome(id = "0, true", expect = Expect.ACCEPTABLE, desc = "both have counted")
 @Outcome(expect = Expect.FORBIDDEN, desc = "a count-down was lost, or the waiter was not woken")

@@ -11,8 +11,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /**
- * Claim: of two threads that want one lock by its view for threads, one gets it, and each finds in
- * the client's table of owners what it did itself and nothing of the other.
+ * Tests that one of two threads gets a thread-owned lock, and that each sees only its own holds.
  */
 @JCStressTest
 @Outcome(

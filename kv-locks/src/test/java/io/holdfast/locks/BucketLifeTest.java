@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The bucket of the locks is deleted, and begun anew by the next client. */
+/** Tests a lock bucket that is deleted and then created again by the next client. */
 class BucketLifeTest {
   private final LockWorld world = new LockWorld(7);
 

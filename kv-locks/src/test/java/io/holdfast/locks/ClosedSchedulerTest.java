@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The application closes the scheduler before its locks: the wrong order, but nobody hangs. */
+/** Tests that no call hangs if the application closes the scheduler before its locks. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class ClosedSchedulerTest {
   /** Far beyond what handing an answer over takes; shorter than the test's own bound. */

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Locks in a store whose quota is used up: who holds or waits is served, who is new is not. */
+/** Tests that a full store serves holders and waiters, and refuses new callers. */
 @Tag("G30")
 class FullStoreTest {
   private final LockWorld world = new LockWorld(1);

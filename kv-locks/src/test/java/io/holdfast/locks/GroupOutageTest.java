@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an observer is told about a group when the store returns. */
+/** Tests what a group's observer receives when the store returns. */
 class GroupOutageTest {
   private final SimulatedWorld world = SimulatedWorld.of(5);
   private final List<String> events = new ArrayList<>();

@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A thread that is interrupted while it waits: it needs a real one. Everything runs on the thread
- * that asks, so one that stands still has done all that it does before it waits.
- */
+/** Tests interrupting a real thread while it waits for a lock. */
 class InterruptedWaitTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a process pays for ten thousand locks that it holds. */
+/** Tests the cost of holding ten thousand locks in one process. */
 @Tag("extended")
 class ManyLocksTest {
   private static final int LOCKS = 10_000;

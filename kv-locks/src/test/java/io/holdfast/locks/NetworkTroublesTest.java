@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** As {@link LockTroublesTest}, for what takes a network whose messages are under way for long. */
+/** Tests the reported problems of other lock libraries that need a slow network. */
 class NetworkTroublesTest {
   private final SimulatedWorld world = SimulatedWorld.of(12);
 

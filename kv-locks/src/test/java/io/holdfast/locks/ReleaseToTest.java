@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Guarantee G30: the one exception to the order is made by the holder, and costs nobody a place.
- */
+/** Tests that a release to a chosen waiter keeps the order of the others (guarantee G30). */
 @Tag("G30")
 class ReleaseToTest {
   private final LockWorld world = new LockWorld(31);

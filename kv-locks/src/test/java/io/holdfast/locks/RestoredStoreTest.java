@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** An older copy of the store is put back under those who watch it. Used by one thread. */
+/** Tests locks while their store is restored from an older copy. */
 class RestoredStoreTest {
   private final LockWorld world = new LockWorld(1);
   private final List<Entry> told = new ArrayList<>();

@@ -14,10 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * No timer ever runs here, so a wait that is not refused would last for ever; the time-out is for
- * that case.
- */
+/** Tests that a thread which would wait for its own lock is refused. */
 @Timeout(60)
 class SelfDeadlockTest {
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What waiters do by themselves when nobody hands over, and what that costs. */
+/** Tests how waiters take over when no holder hands over, and what that costs. */
 class TakeoverTest {
   private final LockWorld world = new LockWorld(6);
   private final LockWorld.Peer alice = world.peer("alice");

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The store answers on the thread that asks, so that nothing but the test's threads ever moves. */
+/** Tests the reentrant {@code Lock} view, on a store that answers on the calling thread. */
 @SuppressWarnings("LockNotBeforeTry") // to unlock is part of what each test is about
 class ThreadOwnedLockTest {
   private static final Duration LONG = Duration.ofSeconds(30);

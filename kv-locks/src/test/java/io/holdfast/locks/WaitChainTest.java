@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who holds up whom, of threads that wait in two processes. */
+/** Tests wait chains across two processes. */
 @Timeout(30)
 class WaitChainTest {
   private static final Duration LONG = Duration.ofSeconds(25);

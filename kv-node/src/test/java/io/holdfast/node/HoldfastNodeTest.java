@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node as its user puts it together: what starts, what is refused, and what is left behind. */
+/** Tests starting, refusing and closing an embedded node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class HoldfastNodeTest {
   @TempDir Path directory;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an unmodified client learns of a cluster from the one node that it knows. */
+/** Tests the addresses that an unmodified client learns from one node. */
 @Tag("G33")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PeerAdvertiserTest {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code /readyz} says of a node whose disk lets it down. */
+/** Tests {@code /readyz} on a node with a failing disk. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class ReadinessTest {
   private static final Duration BOUND = Duration.ofSeconds(30);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a NATS client that retries is told by a node that was restarted in between. */
+/** Tests the reply to a NATS client that retries across a restart of the node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class WireRestartTest {
   /** Far longer than an ack takes, so that a missing one fails. */

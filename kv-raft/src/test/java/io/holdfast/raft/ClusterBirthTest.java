@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two clusters that were begun on the same addresses, and directories that come from the other. */
+/**
+ * Tests two clusters that were created on the same addresses, and directories from the other one.
+ */
 @Tag("G13")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")

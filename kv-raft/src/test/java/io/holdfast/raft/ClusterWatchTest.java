@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A watch goes on at another node where it stood at the one before. */
+/** Tests a watch that resumes on another node. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G21")
 @Tag("extended")

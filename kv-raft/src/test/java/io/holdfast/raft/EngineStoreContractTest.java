@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of a store whose group the engine runs. */
+/** Tests the store contract with JRaft running the group. */
 @Tag("extended")
 class EngineStoreContractTest extends KeyValueStoreContract {
   private final Path folder;

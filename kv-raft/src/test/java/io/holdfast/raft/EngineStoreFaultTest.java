@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same promises where the engine runs the group. */
+/** Tests disk faults with JRaft running the group. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class EngineStoreFaultTest extends DurableStoreFaultTest {

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same promises where the engine runs the group. */
+/** Tests snapshots with JRaft running the group. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class EngineStoreSnapshotTest extends DurableStoreSnapshotTest {
   EngineStoreSnapshotTest(@TempDir Path folder) {

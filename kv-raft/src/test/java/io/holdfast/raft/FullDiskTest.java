@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A store whose log or content fills a small disk comes out of it by itself: snapshots find their
- * place, and the log is cut behind them. Nothing but the full disk makes it take snapshots here.
+ * Tests that a store on a small, full disk recovers by taking a snapshot and truncating its log.
  */
 @Tag("G15")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A group of one works without the engine, and the engine can take its files over at any time, as
- * it has to when the group grows; and the other way round.
- */
+/** Tests that JRaft and the standalone group can open each other's files. */
 @Tag("G9")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")

@@ -22,10 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The leader is removed while one of four nodes is down, so that its own vote is needed to take the
- * vote from it. A write at that moment makes its log the longest: nobody else can be elected.
- */
+/** Tests removing the leader while one of four nodes is down, so that its own vote is needed. */
 @Tag("G32")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that come into a cluster and leave it, in this JVM, each with its own files, over TCP. */
+/** Tests adding and removing the nodes of a cluster in this JVM. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G32")
 @Tag("extended")

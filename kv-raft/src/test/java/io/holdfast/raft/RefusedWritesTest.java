@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of one need not write down what it refuses, and must not refuse what it would accept. */
+/** Tests that a standalone group logs no refused write, and refuses no valid one. */
 @Tag("G5")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class RefusedWritesTest {

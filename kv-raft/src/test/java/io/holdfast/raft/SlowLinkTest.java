@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries that take many heartbeats, and longer than an election, on their way to each node. */
+/** Tests entries that take longer than an election timeout to reach a node. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class SlowLinkTest {

@@ -15,10 +15,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/**
- * Claim: a job that is told to end interrupts its thread inside the work or not at all: what runs
- * next on that thread is not interrupted.
- */
+/** Tests that stopping a job leaks no interrupt to the next task on its thread. */
 @JCStressTest
 @Outcome(
     id = "false, false",

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many seeded schedules: {@code -Dholdfast.schedules=N} for more of them, {@code -Dholdfast.seed=S}
- * for a single one. Each is confined to one thread; several run beside each other.
+ * Tests jobs in seeded simulations. {@code -Dholdfast.schedules=N} sets the number of seeds, and
+ * {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G45")
 @Tag("extended")

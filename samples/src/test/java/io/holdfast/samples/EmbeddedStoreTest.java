@@ -21,10 +21,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A sample that is a test: a store inside a plain JUnit test, with nothing to install, no port to
- * choose and nothing left behind.
- */
+/** Tests an in-memory store in a plain JUnit test, as a sample. */
 class EmbeddedStoreTest {
   @Test
   void aStoreInMemory() throws Exception {

@@ -21,7 +21,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A sample that is a test: what kv-junit gives to the tests of an application. */
+/** Tests the features of kv-junit, as a sample. */
 @HoldfastTest
 @Tag("extended")
 class JUnitSampleTest {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the pages for people show is what there is. */
+/** Tests the code and the links in the manual. */
 @Tag("extended")
 class PagesTest {
   private static final Path SOURCES = Path.of("src", "main", "java", "io", "holdfast", "samples");

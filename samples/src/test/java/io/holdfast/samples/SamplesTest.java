@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each sample does what it says. */
+/** Tests the result of each sample. */
 @Tag("extended")
 class SamplesTest {
   @Test

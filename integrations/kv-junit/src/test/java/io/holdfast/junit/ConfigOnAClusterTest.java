@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Live configuration on three nodes, of which one goes. */
+/** Tests live configuration on three nodes while one fails. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("extended")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A cluster that loses a node, and gets it back. */
+/** Tests a cluster that loses a node and gets it back. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("extended")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Several processes in the time of one test. */
+/** Tests several simulated processes in one test. */
 @HoldfastTest
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("extended")

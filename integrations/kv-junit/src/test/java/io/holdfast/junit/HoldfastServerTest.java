@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What an unmodified NATS client has of the server. */
+/** Tests the server extension with an unmodified NATS client. */
 @HoldfastTest
 class HoldfastServerTest {
   private static final Duration LONG = Duration.ofSeconds(40);

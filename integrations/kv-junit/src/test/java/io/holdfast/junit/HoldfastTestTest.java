@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
-/** Who gets what, and who shares it. */
+/** Tests which parameters the extension injects, and which of them are shared. */
 class HoldfastTestTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a test can do to the time of its store and locks. */
+/** Tests how a test controls the time of its store and locks. */
 @HoldfastTest
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class HoldfastTimeTest {

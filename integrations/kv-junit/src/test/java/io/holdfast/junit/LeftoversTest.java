@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a test that passes must not leave behind. */
+/** Tests that the extension reports the resources that a test leaks. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class LeftoversTest {

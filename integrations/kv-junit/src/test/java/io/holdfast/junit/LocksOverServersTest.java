@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What becomes of locks when the server that keeps them goes. */
+/** Tests locks while their server fails. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("extended")

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On another product's server, {@code nats-server}, where there is one. */
+/** Tests the lock contract on {@code nats-server}, if it is installed. */
 @Tag("extended")
 class NatsServerLocksContractTest extends LocksContract {
   private final NatsServerProcess server;

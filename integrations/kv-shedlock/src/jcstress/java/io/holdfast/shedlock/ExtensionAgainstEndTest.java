@@ -11,7 +11,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A lock's time passes while its task extends it: the task keeps it, or the others get it. */
+/** Tests extending a lock while it expires: either the task keeps it, or others can acquire it. */
 @JCStressTest
 @Outcome(id = "true, false", expect = Expect.ACCEPTABLE, desc = "extended in time")
 @Outcome(id = "false, true", expect = Expect.ACCEPTABLE, desc = "ended first")

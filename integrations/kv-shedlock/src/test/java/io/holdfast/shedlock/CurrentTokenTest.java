@@ -12,7 +12,7 @@ import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockExtender;
 import org.junit.jupiter.api.Test;
 
-/** The token, as a task sees it that ShedLock runs. */
+/** Tests the fencing token that a ShedLock task reads. */
 class CurrentTokenTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -10,7 +10,7 @@ import java.time.Duration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 
-/** What ShedLock asks of whoever keeps its locks, by two processes that share a store. */
+/** Tests the ShedLock provider contract with two processes that share a store. */
 class HoldfastLockProviderTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);

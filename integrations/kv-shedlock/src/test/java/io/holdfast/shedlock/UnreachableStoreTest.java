@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
 
-/** ShedLock takes an empty answer for "others have it", so this must be another one. */
+/** Tests that an unreachable store is not reported to ShedLock as a held lock. */
 class UnreachableStoreTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** Claim: what was started is known to whoever closes; nothing is started after a close. */
+/** Tests that a close finds everything that has started, and that nothing starts afterwards. */
 @JCStressTest
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "started, and the closer sees it")
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "closed first, not started")

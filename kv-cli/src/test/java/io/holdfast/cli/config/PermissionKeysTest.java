@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a user of a configuration file may do. */
+/** Tests the permissions that a configuration file gives its users. */
 @Tag("G40")
 class PermissionKeysTest {
   @TempDir Path folder = Path.of("");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a configuration file may say, and what is said about one that is wrong. */
+/** Tests valid server configurations, and the errors for invalid ones. */
 class ServerConfigTest {
   private static final String HASH = "$2a$04$......................5K7rF0sZ8uG9mC1bV2nX3oL4pQ6wE0i";
 

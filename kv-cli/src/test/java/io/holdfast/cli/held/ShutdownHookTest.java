@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a signal meets when the command has ended by itself at that moment. */
+/** Tests a signal that arrives just as the command exits. */
 @Timeout(60)
 class ShutdownHookTest {
   @Test

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a lock that is not free says of whoever has it. */
+/** Tests how the holder of a lock is printed. */
 class HolderFormatTest {
   private static String described(String owner, Grip grip) {
     return described(owner, "pod-3", grip);

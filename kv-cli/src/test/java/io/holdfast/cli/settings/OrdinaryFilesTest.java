@@ -18,7 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as people write them are read as they were meant, or refused with a line and a remedy. */
+/**
+ * Tests that ordinary settings files are read correctly, or refused with a line number and a
+ * remedy.
+ */
 class OrdinaryFilesTest {
   @TempDir Path directory;
   private final List<String> notes = new ArrayList<>();

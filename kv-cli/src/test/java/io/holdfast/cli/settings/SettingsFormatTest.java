@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each form writes reads as the same, and a mistake is named with its line. */
+/** Tests that each format reads back what it writes, and that errors name their line. */
 class SettingsFormatTest {
   private static final String[] PARTS = {"a", "b", "c", "on", "1", "a-b", "x_y", "null"};
   private static final String[] VALUES = {

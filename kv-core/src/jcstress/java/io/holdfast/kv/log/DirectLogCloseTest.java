@@ -15,8 +15,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LI_Result;
 
 /**
- * Claim: whatever a {@link DirectLog}'s close meets, each command is answered, and the answer is
- * true (guarantee G6).
+ * Tests that each command gets a correct result while a {@link DirectLog} closes (guarantee G6).
  */
 @JCStressTest
 @Outcome(

@@ -11,7 +11,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** Claim: no task is left behind, whenever it meets a thread that is ending. */
+/** Tests that a task which is submitted while a thread exits still runs. */
 @JCStressTest
 @Outcome(id = "3", expect = ACCEPTABLE, desc = "every task ran once")
 @Outcome(expect = FORBIDDEN, desc = "a task was left behind or ran twice")

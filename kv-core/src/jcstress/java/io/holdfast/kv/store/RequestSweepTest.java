@@ -18,7 +18,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** Claim: a request that begins while the last sweep ends is swept all the same, by one timer. */
+/** Tests that a request which begins as the last sweep ends is still swept, by one timer. */
 @JCStressTest
 @Outcome(
     id = "1, 1",

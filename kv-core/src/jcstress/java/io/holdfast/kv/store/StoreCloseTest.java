@@ -19,7 +19,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** Claim: a watch that begins while its store is closed is told of the end, once. */
+/** Tests that a watch which begins while its store closes is notified of the close once. */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "notified once")
 @Outcome(expect = FORBIDDEN, desc = "never notified, or notified twice")

@@ -10,8 +10,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
 /**
- * Claim: a list, whether of named keys or of a pattern, is taken between two transactions, and at
- * the revision that it says (guarantee G4).
+ * Tests that a listing shows the state between two transactions, at the revision that it reports
+ * (guarantee G4).
  */
 @JCStressTest
 @Outcome(id = "0=0@2, 0=0@2", expect = ACCEPTABLE, desc = "both before the transaction")

@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** Claim: who reads one key of a transaction as written reads the other so, too (guarantee G4). */
+/** Tests that a reader who sees one key of a transaction also sees the other (guarantee G4). */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "read before the transaction")
 @Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "committed between the two reads")

@@ -19,10 +19,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/**
- * Claim: what is written after a watch's close returned is never told, whatever delivery the close
- * met.
- */
+/** Tests that a write after a watch's close is never delivered. */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "the close came before the delivery")
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "delivered before the close")

@@ -19,8 +19,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * Claim: a watch that begins while keys are written tells each of them once, in revision order, and
- * never from two threads at once: the listener's fields are plain (guarantee G20).
+ * Tests that a watch which begins during writes delivers each once, in order and from one thread at
+ * a time (guarantee G20).
  */
 @JCStressTest
 @Outcome(id = "2, 12", expect = ACCEPTABLE, desc = "both entries, in order")

@@ -17,10 +17,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/**
- * Claim: whose write was acknowledged, and who then finds that the watch is not behind, finds that
- * the listener was called; and once all is quiet the watch is not behind.
- */
+/** Tests that a watch reports no lag only after it has delivered the acknowledged writes. */
 @JCStressTest
 @Outcome(id = "1, 0, 0", expect = ACCEPTABLE, desc = "lag reported, delivery pending")
 @Outcome(id = "1, 1, 0", expect = ACCEPTABLE, desc = "lag reported, then delivered")

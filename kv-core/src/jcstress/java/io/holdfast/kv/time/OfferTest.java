@@ -13,8 +13,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
 /**
- * Claim: a task of an {@link Offer} either runs or is refused, though the pool has queued it and
- * finds a thread for it while it still says that there is none.
+ * Tests that a task of an {@link Offer} either runs or is refused, even if the pool queues it while
+ * reporting that it is full.
  */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "it ran, or was refused")

@@ -12,7 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** A start, or the one that a run ends with, against a close: nothing stays pending behind it. */
+/** Tests that no run stays scheduled when a start races with a close. */
 @JCStressTest
 @Outcome(id = "0", expect = ACCEPTABLE, desc = "nothing is pending")
 @Outcome(expect = FORBIDDEN, desc = "a timer remains after the close")

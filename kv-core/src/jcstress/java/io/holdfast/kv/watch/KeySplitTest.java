@@ -17,10 +17,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/**
- * Claim: a key that is kept is found while its segment splits in two and the directory doubles,
- * whichever half it goes to.
- */
+/** Tests that a live key is found while its segment splits and the directory doubles. */
 @JCStressTest
 @Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "both reads found every key")
 @Outcome(expect = FORBIDDEN, desc = "a key was lost while the table split")

@@ -24,10 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Holds the codec against bytes that were written once and never change: old logs must stay
- * readable.
- */
+/** Tests the codec against fixed bytes, because old logs must stay readable. */
 class GoldenCommandsTest {
   private static final String FILE = "/golden/commands-v1.txt";
 

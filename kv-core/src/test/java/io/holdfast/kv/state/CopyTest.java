@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Copies of a source, of which each entry is to come once. */
+/** Tests that each entry of a source is copied once. */
 class CopyTest {
   private static final BucketSource SOURCE =
       new BucketSource("a", List.of(new BucketSource.Mapping("$KV.a.>", "$KV.bench.>")), 0, 0);

@@ -30,9 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Cursors under random commands (guarantees G20 and G22): in order, never twice, nothing left out
- * but for a later event of the same key, woken whenever there is something to read. Seeds as in
- * {@link ModelTest}.
+ * Tests that cursors under random commands deliver in order, once, and skip only superseded events
+ * (guarantees G20 and G22), with the seeds of {@link ModelTest}.
  */
 @Tag("G20")
 @Tag("G22")

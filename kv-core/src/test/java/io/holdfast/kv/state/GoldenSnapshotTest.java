@@ -26,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds snapshots against bytes that were written once and never change. */
+/** Tests snapshots against fixed bytes, because old snapshots must stay readable. */
 class GoldenSnapshotTest {
   private static final String FILE = "/golden/snapshots.txt";
 

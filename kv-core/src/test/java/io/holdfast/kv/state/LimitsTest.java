@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a bucket's configuration refuses, removes and lets pass. */
+/** Tests the limits of a bucket's configuration. */
 class LimitsTest {
   private static final StreamFlags OPEN = new StreamFlags(true, false, false, true, true, true);
   private static final StreamFlags DROPPING =

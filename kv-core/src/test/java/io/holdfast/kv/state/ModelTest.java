@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Holds the state machine against {@link Model}, command by command. A failure names its seed;
- * {@code -Dholdfast.seed=…} runs that seed alone, {@code -Dholdfast.seeds=…} as many from 1 on.
+ * Tests the state machine against {@link Model}, command by command. {@code -Dholdfast.seeds=…}
+ * sets the number of seeds, and {@code -Dholdfast.seed=…} runs one.
  */
 @Tag("G2")
 @Tag("G5")

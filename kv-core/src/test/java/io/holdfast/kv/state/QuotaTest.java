@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a full state refuses, and what it lets pass so that it can be emptied and locks go on. */
+/** Tests that a full store refuses growth, but allows deletes and lock operations. */
 class QuotaTest {
   private static final Ttl SOON = Ttl.of(Duration.ofSeconds(30));
 

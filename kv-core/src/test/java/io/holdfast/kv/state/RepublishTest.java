@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a bucket tells of its writes. */
+/** Tests how a bucket republishes its writes. */
 class RepublishTest {
   private static final Republish RULE = new Republish(">", "out.>", false);
 

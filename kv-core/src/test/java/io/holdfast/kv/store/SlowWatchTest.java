@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Watches whose listeners do not come back. */
+/** Tests watches whose listeners block. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G24")
 class SlowWatchTest {

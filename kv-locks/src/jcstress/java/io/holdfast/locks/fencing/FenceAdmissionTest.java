@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.J_Result;
 
-/** Two holders come at once: the guard remembers the later one, whoever came first. */
+/** Tests that a fence remembers the later of two concurrent holders. */
 @JCStressTest
 @Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "the later token is remembered")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the remembered token decreased")

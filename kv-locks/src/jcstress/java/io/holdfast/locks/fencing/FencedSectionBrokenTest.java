@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** The same admitted first and written afterwards: the earlier holder may be overtaken between. */
+/** Tests that admitting and writing in separate steps can lose the later holder's write. */
 @JCStressTest
 @Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "the later holder's write stays")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the later holder's write is lost")

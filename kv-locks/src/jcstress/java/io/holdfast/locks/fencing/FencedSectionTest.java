@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** Two holders write at once: what the later one wrote stays. */
+/** Tests that the later of two concurrent holders' writes remains. */
 @JCStressTest
 @Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "the later holder's write stays")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the later holder's write is lost")

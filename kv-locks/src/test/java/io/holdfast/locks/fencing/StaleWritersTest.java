@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Holders that do not know that they were followed write beside those who followed them. */
+/** Tests fences with former holders that write beside their successors. */
 @ParameterizedClass
 @MethodSource("io.holdfast.locks.fencing.Database#all")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)

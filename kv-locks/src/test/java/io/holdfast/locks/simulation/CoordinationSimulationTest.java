@@ -19,9 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Many seeded schedules of what processes do together: {@code -Dholdfast.coordination.schedules=N}
- * for more of them, {@code -Dholdfast.seed=S} for a single one. Each is confined to one thread;
- * several run beside each other.
+ * Tests latches and barriers in seeded simulations. {@code -Dholdfast.coordination.schedules=N}
+ * sets the number of seeds, and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("extended")
 class CoordinationSimulationTest {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Many seeded schedules: {@code -Dholdfast.schedules=N} for more of them, {@code -Dholdfast.seed=S}
- * for a single one. Each is confined to one thread; several run beside each other.
+ * Tests mutexes in seeded simulations. {@code -Dholdfast.schedules=N} sets the number of seeds, and
+ * {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G27")
 @Tag("G28")

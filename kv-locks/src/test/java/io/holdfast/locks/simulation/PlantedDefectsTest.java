@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each checker goes red when what it watches over is taken away. */
+/** Tests that each checker of the simulation finds a planted defect. */
 @Tag("G27")
 @Tag("G29")
 @Tag("G30")

@@ -12,7 +12,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each rule goes red when the condition that keeps it is taken away. */
+/**
+ * Tests that each rule of read-write locks and semaphores fails without the condition that enforces
+ * it.
+ */
 @Tag("G30")
 class SharedDefectsTest {
   /** A checker that needs more schedules than this to see its defect is too weak. */

@@ -15,9 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Many seeded schedules of read-write locks and of semaphores: {@code
- * -Dholdfast.shared.schedules=N} for more of them, {@code -Dholdfast.seed=S} for a single one. Each
- * is confined to one thread; several run beside each other.
+ * Tests read-write locks and semaphores in seeded simulations. {@code
+ * -Dholdfast.shared.schedules=N} sets the number of seeds, and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G30")
 @Tag("extended")

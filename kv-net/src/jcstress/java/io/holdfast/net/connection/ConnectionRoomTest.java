@@ -15,8 +15,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
 /**
- * Claim: who waits for room in a client's backlog is told, once, also when the room comes while it
- * begins to wait.
+ * Tests that a caller who waits for room in a client's backlog is notified once, even if the room
+ * appears at that moment.
  */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "notified once")

@@ -12,10 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/**
- * Claim: who has subscribed is found at once and counted, whoever else comes and goes under the
- * same subject; once all is quiet the count is that of the subscriptions there are.
- */
+/** Tests that a subscription is found and counted while others on its subject come and go. */
 @JCStressTest
 @Outcome(id = "1, 1, 1", expect = ACCEPTABLE, desc = "one is left, and was found all the time")
 @Outcome(expect = FORBIDDEN, desc = "a subscription was missed, or miscounted")

@@ -10,7 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/** Registrations that come and go under one token, beside look-ups that take no lock. */
+/** Tests lock-free lookups while subscriptions under one token come and go. */
 @JCStressTest
 @Outcome(
     id = "1, 1, 1",

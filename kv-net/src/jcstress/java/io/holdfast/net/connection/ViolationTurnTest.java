@@ -10,9 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/**
- * Two violations at once: one is named, and the other is counted once, by this line or the next.
- */
+/** Tests that of two concurrent violations one is logged and the other is counted once. */
 @JCStressTest
 @Outcome(
     id = "1, 0, 1",

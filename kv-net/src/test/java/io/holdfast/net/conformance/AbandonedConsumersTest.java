@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What consumers cost that were left behind, as JavaScript and Python clients do after every
- * listing of keys. Their number is given by {@code -Dholdfast.consumers}.
+ * Tests the cost of abandoned consumers, which JavaScript and Python clients leave after listing
+ * keys. {@code -Dholdfast.consumers} sets their number.
  */
 @Timeout(120)
 @Tag("extended")

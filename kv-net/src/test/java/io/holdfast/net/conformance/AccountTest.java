@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code $JS.API.INFO}: what JetStream is like here. */
+/** Tests {@code $JS.API.INFO}. */
 @Timeout(60)
 @Tag("extended")
 class AccountTest {

@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code requirements.md} and the tests that cite one of its rows say the same, both ways. With
- * {@code -Dholdfast.compatibility.write=true} the column is brought up to date instead; the diff is
- * the review.
+ * Tests that {@code requirements.md} and the tests that cite its rows agree. {@code
+ * -Dholdfast.compatibility.write=true} rewrites the file.
  */
 @Tag("extended")
 class CompatibilityTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What bounds a publish: sizes, full buckets, known message ids; and which is told first. */
+/** Tests the limits of a publish, and which violation is reported first. */
 @Timeout(60)
 class PublishLimitsTest {
   private final VirtualScheduler time = new VirtualScheduler(1);

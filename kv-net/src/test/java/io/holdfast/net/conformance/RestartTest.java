@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Consumers whose server stops, or is killed, and comes again over the same store. */
+/** Tests consumers across a restart or a kill of their server. */
 @Timeout(60)
 @Tag("W125")
 class RestartTest {

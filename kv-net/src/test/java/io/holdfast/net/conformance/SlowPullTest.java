@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that asks for messages and does not read them costs others nothing (guarantee G24). */
+/**
+ * Tests that a client which pulls messages without reading them does not slow others (guarantee
+ * G24).
+ */
 @Timeout(60)
 @Tag("W132")
 class SlowPullTest {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Waiting until a client can take more. */
+/** Tests waiting for room in a client's backlog. */
 class RoomTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final Connection connection = new Connection(1, channel, Long.MAX_VALUE, () -> {});

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole connections of frames that are right, broken, or no frames at all: each gets documented
- * errors at worst and ends, and its neighbour is served all the while.
+ * Tests that random and broken frames cause only documented errors, while another connection is
+ * served.
  */
 class ConnectionFuzzTest {
   private static final Set<String> ERRORS =

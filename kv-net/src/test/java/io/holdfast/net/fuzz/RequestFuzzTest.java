@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever is asked, there is exactly one answer, it is a right one or a documented error, nothing
- * is thrown in the server, and afterwards nothing is left.
+ * Tests that every request gets one reply, which is correct or a documented error, and leaks
+ * nothing.
  */
 @Tag("extended")
 class RequestFuzzTest {

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only reads, one per connection, everything bounded (guarantees G35, G37, G44). */
+/**
+ * Tests that the HTTP endpoint serves only bounded reads, one per connection (guarantees G35, G37,
+ * G44).
+ */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class HttpEndpointTest {
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Any text as subject or pattern, against the rules written down the plain way. */
+/** Tests subjects and patterns of any text against a simple model. */
 class SubjectsFuzzTest {
   private static final String CHARACTERS = "ab.*> \t\u0000\u007fä";
   private static final String LEGAL = "ab.*>";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two nodes of a cluster, as their clients see them: one state, and one of them leads. */
+/** Tests how a client follows the leader of two nodes. */
 @Timeout(60)
 @Tag("extended")
 class LeaderFollowingTest {

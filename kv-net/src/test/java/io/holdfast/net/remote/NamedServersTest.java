@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Encrypting to servers that are known by their names, which their certificates must have. */
+/** Tests TLS to servers whose certificates must have their host names. */
 @Timeout(60)
 @Tag("G42")
 @Tag("extended")

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The contract of every store, held over the network against another product's server: {@code
- * nats-server}, where there is one. What its version lacks is skipped, with the reason.
+ * Tests the store contract on {@code nats-server}, if it is installed, and skips what its version
+ * lacks.
  */
 @Timeout(120)
 @TestInstance(Lifecycle.PER_CLASS)

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A {@code nats-server}, where there is one, whose permissions change while clients are connected:
- * it keeps their connections, without the subscriptions that it no longer permits.
- */
+/** Tests clients of {@code nats-server}, if it is installed, while their permissions change. */
 @Timeout(60)
 @Tag("extended")
 class NatsServerPermissionsTest {

@@ -32,9 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Against a server that answers nothing of the extension: what any NATS server can do, and no more.
- */
+/** Tests the client against a server without the wire extension. */
 @Timeout(60)
 class PlainServerTest {
   private LocalStore local;

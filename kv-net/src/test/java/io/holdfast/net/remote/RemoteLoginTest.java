@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logging in and encrypting, as a client of a server that asks for it. */
+/** Tests the client's login and TLS. */
 @Timeout(60)
 @Tag("G42")
 @Tag("extended")

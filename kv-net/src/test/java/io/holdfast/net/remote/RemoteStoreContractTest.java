@@ -10,7 +10,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 
-/** The contract of every store, held over the network against a server in this process. */
+/** Tests the store contract over the network, against a server in this process. */
 @Timeout(120)
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("extended")

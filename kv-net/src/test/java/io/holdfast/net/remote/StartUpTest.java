@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What a service meets when it starts: no server yet, an existing bucket, other library versions.
+ * Tests a client that starts without a server, with an existing bucket, or with other library
+ * versions.
  */
 @Timeout(30)
 class StartUpTest {

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What clients cost that are connected and silent: the resident memory of a server in a process of
- * its own, before and after. Their number is given by {@code -Dholdfast.connections}; each takes a
- * file descriptor on either side.
+ * Tests a server's resident memory per idle connection. {@code -Dholdfast.connections} sets their
+ * number.
  */
 @Timeout(300)
 @Tag("extended")

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a PONG tells: as with NATS, that whatever was sent to the client before it is there. */
+/** Tests that a PONG follows everything that was sent to the client before it, as in NATS. */
 @Tag("W19")
 @Timeout(60)
 class PongOrderTest {

@@ -11,7 +11,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A task that is given during the close is done in its turn, or ends as late, and once. */
+/** Tests that a task which is submitted during the close runs or is rejected, once. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "submitted in time, and run")
 @Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "submitted too late, and rejected")

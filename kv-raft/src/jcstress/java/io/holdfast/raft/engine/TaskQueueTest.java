@@ -9,7 +9,9 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A task that is given while the taker goes to rest is taken, or its giver wakes the taker. */
+/**
+ * Tests that a task which is submitted as the consumer goes idle is taken, or wakes the consumer.
+ */
 @JCStressTest
 @Outcome(id = "true, true", expect = ACCEPTABLE, desc = "parks, and is woken")
 @Outcome(id = "false, false", expect = ACCEPTABLE, desc = "takes it at once")

@@ -10,10 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/**
- * Two syncs of one file while time moves on: each is known for as long as it lasts, of no
- * impossible age, and none is left afterwards (guarantee G17).
- */
+/** Tests that each of two concurrent syncs is tracked for as long as it lasts (guarantee G17). */
 @JCStressTest
 @Outcome(id = "0, 0, 0", expect = ACCEPTABLE, desc = "tracked while pending, then removed")
 @Outcome(expect = FORBIDDEN, desc = "a call was missed, had an impossible age or was never removed")

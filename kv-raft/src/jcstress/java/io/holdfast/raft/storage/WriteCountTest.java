@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A write while the keeper goes to rest: the keeper sees it, or whoever wrote wakes the keeper. */
+/** Tests that a write while the log keeper goes idle is seen by it, or wakes it. */
 @JCStressTest
 @Outcome(id = "true, true", expect = ACCEPTABLE, desc = "parks, and is woken")
 @Outcome(id = "false, false", expect = ACCEPTABLE, desc = "sees the write and continues")

@@ -12,7 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome.Outcomes;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A submitter against another one that then stops: every command gets one answer, its own. */
+/** Tests that every command gets its own result while the batcher stops. */
 @JCStressTest
 @Outcomes({
   @org.openjdk.jcstress.annotations.Outcome(

@@ -16,10 +16,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/**
- * A batch is sent while this node applies the first entry of a later term: whoever comes first, the
- * command gets its answer, and none stays counted, nor without a request that could answer it.
- */
+/** Tests that a forwarded batch is answered when it races with the first entry of a later term. */
 @JCStressTest
 @Outcome(id = "2, 0", expect = ACCEPTABLE, desc = "nothing was written, and nothing waits")
 @Outcome(expect = FORBIDDEN, desc = "no reply, or a command stays counted as pending")

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When whoever removes a node may stop it. */
+/** Tests when the removal of a node completes. */
 @Tag("G32")
 class PendingRemovalsTest {
   private static final Member SELF = FakeLeaderLog.SELF;

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who has a vote, as a leader tells whoever removes a node. */
+/** Tests the voters that a leader reports during a removal. */
 @Tag("G32")
 class ReconcilerTest {
   private static final Member OTHER = new Member(2, 0);

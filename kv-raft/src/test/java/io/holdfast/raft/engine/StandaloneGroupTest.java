@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a group of one owes to those who wait for a step of it, however that ends. */
+/** Tests that a standalone group completes every waiting call, however a step ends. */
 @Tag("G15")
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class StandaloneGroupTest {

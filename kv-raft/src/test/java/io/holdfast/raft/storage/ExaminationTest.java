@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody who only looks is told of a directory, and that looking changes nothing. */
+/** Tests what an examination reports about a data directory, and that it changes nothing. */
 @Tag("G11")
 @Tag("G12")
 @Tag("G13")

@@ -15,9 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The process is killed, or the power goes, before each call to the disk of one change, and again
- * before each call of the start after it: the node has the old state or the new one, and nothing
- * between.
+ * Tests that a kill or power cut before any disk call, also during the next start, leaves the old
+ * or the new state.
  */
 @Tag("G9")
 @Tag("G18")

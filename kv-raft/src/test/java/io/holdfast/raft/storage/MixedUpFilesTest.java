@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files of a node that are missing, shortened, swapped, somebody else's or older copies. */
+/** Tests data files that are missing, truncated, swapped, foreign or outdated. */
 @Tag("G13")
 class MixedUpFilesTest {
   @TempDir Path root;

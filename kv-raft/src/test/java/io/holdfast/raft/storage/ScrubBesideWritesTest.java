@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A scrub never takes for damage what is being written, cut off or deleted beside it. Every change
- * is tried inside every single read of a pass, with every sector of that read torn between its old
- * and its new content.
+ * Tests that a scrub reports no damage in files that are written, truncated or deleted during any
+ * of its reads.
  */
 @Tag("G12")
 class ScrubBesideWritesTest {

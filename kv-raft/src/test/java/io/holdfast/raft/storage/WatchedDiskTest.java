@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which calls count as under way: every kind that changes something, for as long as it lasts. */
+/** Tests which disk calls are tracked, and for how long. */
 @Tag("G17")
 class WatchedDiskTest {
   private static final Path FOLDER = Path.of("/node/log");

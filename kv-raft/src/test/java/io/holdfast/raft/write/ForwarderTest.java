@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a follower tells its callers of what it sent to the leader. */
+/** Tests the results that a follower returns for forwarded writes. */
 @Tag("G6")
 @SuppressWarnings("FutureReturnValueIgnored") // each test asks for the answers it is about
 class ForwarderTest {

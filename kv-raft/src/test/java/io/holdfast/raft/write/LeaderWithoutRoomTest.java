@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose clients write while the disk of its leader is short, without a network. */
+/** Tests forwarded writes while the leader's disk is nearly full. */
 class LeaderWithoutRoomTest {
   private static final Outcome DONE = new Outcome.Removed(1);
 

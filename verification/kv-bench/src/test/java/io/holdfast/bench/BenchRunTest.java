@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one server's failure does to the figures of the others: nothing. */
+/** Tests that the failure of one server does not affect the figures of the others. */
 @Timeout(60)
 @Tag("extended")
 class BenchRunTest {

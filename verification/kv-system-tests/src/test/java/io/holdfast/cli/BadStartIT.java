@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What cannot start says what, where and what to do, in one line, with the documented exit code.
+ * Tests that a failed start prints one line with the cause and a remedy, and has the documented
+ * exit code.
  */
 @Tag("G12")
 @Tag("G41")

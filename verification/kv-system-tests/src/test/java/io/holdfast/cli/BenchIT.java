@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bench as a user runs it, with tiny counts, and what it leaves behind: nothing. */
+/** Tests that the benchmark runs with small counts and leaves nothing behind. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class BenchIT {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The main job, shorter: every check of the demo holds, and it says so. */
+/** Tests that a short run of each demo passes its checks. */
 @Tag("G28")
 @Tag("extended")
 class DemoIT {

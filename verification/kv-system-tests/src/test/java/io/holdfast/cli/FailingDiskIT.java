@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A real server whose system calls fail, or do not return, by the hand of strace. Skipped where
- * there is none, or where it may not look into processes.
- */
+/** Tests a server whose system calls fail or hang, if {@code strace} can inject that. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class FailingDiskIT {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of real processes on this machine, as somebody who tries one starts and stops it. */
+/** Tests starting and stopping a trial cluster. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class LocalClusterIT {

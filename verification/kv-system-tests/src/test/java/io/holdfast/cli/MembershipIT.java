@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters of real servers that change, by the commands that people use. */
+/** Tests membership changes of server processes through the commands. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("G32")
 @Tag("extended")

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three server processes that are one cluster, one of which stands still for a while. */
+/** Tests a cluster of three processes while one is paused. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("G34")
 @Tag("extended")

@@ -34,10 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A server with a configuration file in a process of its own, as the official client and our own
- * commands meet it.
- */
+/** Tests a server process with a configuration file, through jnats and the commands. */
 @Tag("G41")
 @Tag("G42")
 @Tag("G43")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server's log at the level info reads as the story of the node, and has little else. */
+/** Tests that a server's log at the level info has only the node's main events. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class ServerLogIT {

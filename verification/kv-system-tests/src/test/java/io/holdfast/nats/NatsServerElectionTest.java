@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An election on another product's server, {@code nats-server}, where there is one. */
+/** Tests an election on {@code nats-server}, if it is installed. */
 @Timeout(60)
 @Tag("extended")
 class NatsServerElectionTest {

@@ -29,11 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What is particular to mutexes on another product's server, {@code nats-server}, where there is
- * one: in real time, as that server has no other. What they do on every store, {@code
- * LocksContract} in kv-junit says.
- */
+/** Tests what is particular to mutexes on {@code nats-server}, if it is installed. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Runs what the page for users of Spring quotes, in two applications on one store. */
+/** Tests the Spring example of the ShedLock guide, with two applications on one store. */
 class SpringTest {
   private final List<FencingToken> written = new ArrayList<>();
 

@@ -10,7 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.Z_Result;
 
-/** Claim: what begins while its view is closed is ended, by one or by both. */
+/** Tests that an operation which begins while its view closes is cancelled. */
 @JCStressTest
 @Outcome(id = "true", expect = ACCEPTABLE, desc = "the watch was cancelled")
 @Outcome(expect = FORBIDDEN, desc = "the watch outlives its closed view")

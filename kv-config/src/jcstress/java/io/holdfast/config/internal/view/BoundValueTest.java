@@ -20,7 +20,9 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
-/** Claim: whoever listens and then reads the old value is told of the new one. */
+/**
+ * Tests that a caller who adds a listener and then reads the old value is notified of the new one.
+ */
 @JCStressTest
 @Outcome(id = "old, new", expect = ACCEPTABLE, desc = "read before the change, and notified")
 @Outcome(id = "new, new", expect = ACCEPTABLE, desc = "read after the change, and notified")

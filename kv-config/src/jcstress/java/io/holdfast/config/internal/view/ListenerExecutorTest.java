@@ -12,10 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/**
- * Claim: what a view hands out to a listener's mailbox, and what another thread puts there, is all
- * run, whichever of them empties which mailbox.
- */
+/** Tests that every task of a listener's mailbox runs, whichever thread submits or drains it. */
 @JCStressTest
 @Outcome(id = "4", expect = ACCEPTABLE, desc = "every task ran once")
 @Outcome(expect = FORBIDDEN, desc = "a task was lost or ran twice")

@@ -13,9 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/**
- * A cursor that stands in a leaf which a capture took away reads what is written to its successor.
- */
+/** Tests that a cursor reads new writes after a capture has replaced its leaf. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "the read found it")
 @Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "notified of the entry")

@@ -13,7 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A cursor that is closed while a key is written is told at most once, and never again. */
+/** Tests that a cursor which closes during a write is notified at most once. */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "closed first")
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "notified first")

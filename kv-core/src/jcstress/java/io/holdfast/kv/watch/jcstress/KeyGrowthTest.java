@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** A key that is kept is found, also while the table makes room for others. */
+/** Tests that a live key is found while the table grows. */
 @JCStressTest
 @Outcome(id = "2", expect = ACCEPTABLE, desc = "found twice")
 @Outcome(expect = FORBIDDEN, desc = "lost while the table grew")

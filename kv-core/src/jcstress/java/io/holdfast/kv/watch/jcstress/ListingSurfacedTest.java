@@ -13,8 +13,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * A listing shows a key although its newest entry goes while it reads, and an older one, which it
- * may have passed over, is the newest again.
+ * Tests that a listing shows a key whose newest entry is removed during the read, if an older entry
+ * remains.
  */
 @JCStressTest
 @Outcome(id = "[12], .", expect = ACCEPTABLE, desc = "the read found the old or the new entry")

@@ -13,7 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A watch that goes on reads an entry, or is told that it went before it could. */
+/** Tests that a resumed watch either reads an entry or reports its loss. */
 @JCStressTest
 @Outcome(id = "1, .", expect = ACCEPTABLE, desc = "the read found it")
 @Outcome(id = "2, .", expect = ACCEPTABLE, desc = "this read reported compaction")

@@ -9,9 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/**
- * A key that is there all the time is found, even while its only entry gives way to a newer one.
- */
+/** Tests that a live key is found while its only entry is overwritten. */
 @JCStressTest
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "found by its name and by a pattern")
 @Outcome(expect = FORBIDDEN, desc = "lost while it was overwritten")

@@ -10,8 +10,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.JJ_Result;
 
 /**
- * Claim: a reader sees the contents before a snapshot is installed or those after it, never a table
- * that is being filled; and who sees the snapshot's revision sees its entries.
+ * Tests that a reader sees the state before or after a snapshot is installed, never a partial one.
  */
 @JCStressTest
 @Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "read before the snapshot")

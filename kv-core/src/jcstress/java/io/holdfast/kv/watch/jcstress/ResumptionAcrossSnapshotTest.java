@@ -13,7 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** A watch that goes on while a snapshot is installed is told that it has missed something. */
+/** Tests that a watch which resumes while a snapshot is installed reports the gap. */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "compaction reported")
 @Outcome(id = "0", expect = FORBIDDEN, desc = "resumed past a gap without reporting it")

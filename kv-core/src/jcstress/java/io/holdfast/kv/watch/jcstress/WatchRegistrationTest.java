@@ -13,7 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A watch that is opened while a key is written reads the entry or is told of it. */
+/** Tests that a watch which opens during a write reads the entry or is notified of it. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "the first read found it")
 @Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "notified of the entry")

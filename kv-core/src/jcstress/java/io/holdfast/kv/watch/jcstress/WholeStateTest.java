@@ -12,10 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/**
- * A cursor that has read all there is has read both keys of a transaction, or neither: where the
- * next one has displaced a key already, it says that more is to come.
- */
+/** Tests that a cursor which has caught up has read both keys of a transaction or neither. */
 @JCStressTest
 @Outcome(id = "1, 2, 0", expect = ACCEPTABLE, desc = "all of the first transaction")
 @Outcome(id = "3, 4, 0", expect = ACCEPTABLE, desc = "all of the second transaction")

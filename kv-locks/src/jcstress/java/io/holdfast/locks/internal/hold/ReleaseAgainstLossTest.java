@@ -13,9 +13,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZL_Result;
 
-/**
- * The lease ends while the holder releases: one of the two is reported, and both sides agree which.
- */
+/** Tests that a release which races with the end of the lease has one outcome for both sides. */
 @JCStressTest
 @Outcome(id = "true, false, Released", expect = Expect.ACCEPTABLE, desc = "released first")
 @Outcome(id = "false, true, Lost", expect = Expect.ACCEPTABLE, desc = "lost first")

@@ -10,7 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.L_Result;
 
-/** A listener comes while the hold ends: it hears the end once, and nothing after it. */
+/** Tests that a listener which is added as the hold ends is notified of the end once. */
 @JCStressTest
 @Outcome(id = " Held Released", expect = Expect.ACCEPTABLE, desc = "registered before the end")
 @Outcome(id = " Released", expect = Expect.ACCEPTABLE, desc = "registered after the end")

@@ -11,7 +11,9 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A renewal is confirmed while the deadline passes: whoever was told "not held" stays told. */
+/**
+ * Tests that a hold which was reported as lost stays lost when a renewal races with the deadline.
+ */
 @JCStressTest
 @Outcome(id = "true, true", expect = Expect.ACCEPTABLE, desc = "confirmed in time")
 @Outcome(id = "false, false", expect = Expect.ACCEPTABLE, desc = "too late, and final")

@@ -9,7 +9,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.L_Result;
 
-/** A caller begins to wait while the client ends: it is told in any case. */
+/** Tests that a caller who begins to wait while the client closes is always notified. */
 @JCStressTest
 @Outcome(
     id = "IndeterminateException",

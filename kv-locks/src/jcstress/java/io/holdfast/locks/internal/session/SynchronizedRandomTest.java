@@ -7,7 +7,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.JJ_Result;
 
-/** Two clients draw from one generator that cannot be shared by itself: each has its own number. */
+/** Tests that two clients which share a random generator get different numbers. */
 @JCStressTest
 @Outcome(id = "1, 2", expect = Expect.ACCEPTABLE, desc = "the first client drew first")
 @Outcome(id = "2, 1", expect = Expect.ACCEPTABLE, desc = "the second client drew first")

@@ -9,10 +9,7 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Whatever threads ask of a lease's term and however they interleave, they are answered as if they
- * had come one after another: so nobody is told "held" after somebody was told that it is over.
- */
+/** Tests that a lease term is linearizable, so that it is never valid after it has ended. */
 @Tag("G29")
 @Tag("extended")
 public class LeaseTermLincheckTest {

@@ -12,8 +12,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.IZ_Result;
 
 /**
- * A look beside two steps, the first of which throws: the look is answered by whoever had the turn
- * last, and sees whole steps only.
+ * Tests that a read beside two steps, of which the first throws, completes and sees only whole
+ * steps.
  */
 @JCStressTest
 @Outcome(

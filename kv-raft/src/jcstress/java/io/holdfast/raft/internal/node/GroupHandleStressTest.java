@@ -12,7 +12,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** A node stops while it joins: whoever comes first, the group is closed, once. */
+/** Tests that a node which stops while it joins closes its group once. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "joined, and left")
 @Outcome(

@@ -15,10 +15,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZZ_Result;
 
-/**
- * Two reads and the end of the store: each read is answered, and one that begins after the end is
- * refused even where it would have passed at once.
- */
+/** Tests that each read completes while the store closes, and that a later one is refused. */
 @JCStressTest
 @Outcome(id = "true, true, true", expect = ACCEPTABLE, desc = "answered, and none after the end")
 @Outcome(expect = FORBIDDEN, desc = "never answered, or passed after the end")

@@ -15,8 +15,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZI_Result;
 
 /**
- * Two threads meet a fault at once: neither passes after its own, and one fault is told (guarantee
- * G16).
+ * Tests that two threads which hit a fault at once both fail, and that one fault is reported
+ * (guarantee G16).
  */
 @JCStressTest
 @Outcome(

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every option of a watch: how it begins, what it tells, in which order. */
+/** Tests the options of a watch. */
 @Tag("W134")
 @Tag("extended")
 class WatchTest extends JnatsTest {

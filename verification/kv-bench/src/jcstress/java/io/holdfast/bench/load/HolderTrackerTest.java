@@ -10,7 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** Claim: two who hold at once are noticed, whoever comes first, and each hand-over is counted. */
+/** Tests that two concurrent holders are detected, and that each hand-over is counted. */
 @JCStressTest
 @Outcome(
     id = "1, 2",

@@ -19,9 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * The lock that stands for what users of NATS write must be a lock, or its figures mean nothing.
- */
+/** Tests that the benchmark's lock for NATS excludes other holders. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class HandWrittenLocksTest {
   private static final int CALLERS = 4;

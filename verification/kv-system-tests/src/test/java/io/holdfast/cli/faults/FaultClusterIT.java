@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What went wrong in one episode of the mix must not be told again by each later one. */
+/** Tests that a failure in one episode of the fault mix is not reported again in later ones. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class FaultClusterIT {

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * 32 workers in real processes, a cluster of three nodes, and faults of both: what is changed under
- * a mutex is changed by one at a time, as its data sees it. A minute by default, longer with {@code
- * -Dholdfast.torture.seconds=600}.
+ * Tests mutual exclusion with 32 workers in real processes, under faults of the workers and of
+ * three nodes. {@code -Dholdfast.torture.seconds=600} sets the duration.
  */
 @Tag("G27")
 @Tag("G28")

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What the checkers are given of a call. */
+/** Tests how a call is recorded for the checkers. */
 class MixClientTest {
   private static final int DELETE = 76;
 

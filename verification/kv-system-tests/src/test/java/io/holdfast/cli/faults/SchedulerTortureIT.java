@@ -29,10 +29,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes with the same jobs, which are killed and paused at random: no tick is run twice
- * that is to run at most once, none is left out that is to run at least once, and the store
- * accounts for every second. Half a minute by default, longer with {@code
- * -Dholdfast.torture.seconds=300}.
+ * Tests that jobs in three processes, which are killed and paused at random, repeat no at-most-once
+ * tick and skip no at-least-once tick. {@code -Dholdfast.torture.seconds=300} sets the duration.
  */
 @Tag("soak")
 class SchedulerTortureIT {

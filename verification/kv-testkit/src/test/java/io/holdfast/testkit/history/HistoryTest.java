@@ -13,7 +13,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The checkers accept what a store that keeps its promises shows, and nothing else. */
+/** Tests that the checkers accept exactly the valid histories. */
 class HistoryTest {
   private static Op op(
       Kind kind,

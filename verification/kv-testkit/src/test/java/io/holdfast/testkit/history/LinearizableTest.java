@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The search beside one that tries every order, on small histories of which many have none. */
+/** Tests the linearizability search against an exhaustive one, on small histories. */
 @Tag("G1")
 class LinearizableTest {
   private static final List<Kind> KINDS = List.of(Kind.values());

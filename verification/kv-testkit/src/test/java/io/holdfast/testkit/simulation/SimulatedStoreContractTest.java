@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** The simulated store without faults means the same as every other store. */
+/** Tests the store contract on the simulated store without faults. */
 class SimulatedStoreContractTest extends KeyValueStoreContract {
   private final SimulatedWorld world = SimulatedWorld.of(1);
 

@@ -10,8 +10,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /**
- * Claim: what is noted while somebody looks, as that had been asked for, is found by this look, or
- * asks for another one.
+ * Tests that a change which is recorded during a check is found by that check, or schedules
+ * another.
  */
 @JCStressTest
 @Outcome(id = "false, true", expect = ACCEPTABLE, desc = "found by the current scan")

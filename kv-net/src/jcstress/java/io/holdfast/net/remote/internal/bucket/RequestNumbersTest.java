@@ -11,8 +11,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /**
- * Two writers take numbers, one of them after settling an older number: neither is ever told that a
- * number still open is settled, and no number is given twice.
+ * Tests that two writers get different request numbers, and that no open number is reported as
+ * settled.
  */
 @JCStressTest
 @Outcome(id = "true, true", expect = ACCEPTABLE, desc = "no open number was called settled")

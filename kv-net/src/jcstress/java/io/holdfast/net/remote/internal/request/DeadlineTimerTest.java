@@ -16,10 +16,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/**
- * Claim: a deadline given to an {@link DeadlineTimer} while an earlier one rings is followed by a
- * ring of its own, so that nobody is left without one.
- */
+/** Tests that a deadline which is added while a {@link DeadlineTimer} fires makes it fire again. */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "the timer fired after the deadline was added")
 @Outcome(expect = FORBIDDEN, desc = "a deadline has no timer")

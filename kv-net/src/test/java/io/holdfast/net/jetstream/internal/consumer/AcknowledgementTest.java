@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a client says about a message. */
+/** Tests the acknowledgements of a consumer's messages. */
 @Tag("W132")
 class AcknowledgementTest {
   private static Acknowledgement read(String body) {

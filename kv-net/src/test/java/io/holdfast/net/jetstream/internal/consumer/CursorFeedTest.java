@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A feed that rests while nobody listens, and goes on where it stood. */
+/** Tests a feed that pauses without subscribers and resumes at its position. */
 @Timeout(30)
 @Tag("W126")
 class CursorFeedTest {

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A plain NATS server checks a condition before the message id, so it refuses the repetition of a
- * write that happened: then the entry tells whose write moved the key (guarantees G5 and G6).
+ * Tests that a repeated write on plain NATS, whose condition then fails, is recognized by its entry
+ * (guarantees G5 and G6).
  */
 @Tag("G5")
 @Tag("G6")

@@ -9,7 +9,7 @@ import io.holdfast.net.remote.internal.request.StreamClient.BucketState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A bucket stands lower than it did when an older copy of its store was put back. */
+/** Tests a watch whose bucket has a lower revision after a restore. */
 class WatchPositionTest {
   private static BucketState at(long lastRevision) {
     return new BucketState(7, lastRevision, 0, true);

@@ -11,7 +11,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A configuration that is noted after its append: a read in between trusts this node alone. */
+/** Tests that recording a configuration after its append would let a read trust this node alone. */
 @JCStressTest
 @Outcome(id = "false, true", expect = ACCEPTABLE, desc = "before the append")
 @Outcome(id = "false, false", expect = ACCEPTABLE, desc = "appended and seen between the two reads")

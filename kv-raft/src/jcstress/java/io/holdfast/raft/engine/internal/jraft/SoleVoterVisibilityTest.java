@@ -12,8 +12,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /**
- * Whoever knows that a configuration with another voter was appended knows that this node is not
- * the only one (guarantee G1).
+ * Tests that once a configuration with another voter is appended, this node no longer counts as the
+ * only voter (guarantee G1).
  */
 @JCStressTest
 @Outcome(id = "false, true", expect = ACCEPTABLE, desc = "before the append")

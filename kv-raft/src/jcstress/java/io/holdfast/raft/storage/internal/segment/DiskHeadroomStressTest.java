@@ -17,10 +17,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.Z_Result;
 
-/**
- * The keeper finds a full disk while a truncation gives back enough: whichever of the two judges
- * last knows what is free now.
- */
+/** Tests that the free space is right when a check races with a truncation. */
 @JCStressTest
 @Outcome(id = "true", expect = ACCEPTABLE, desc = "space is available")
 @Outcome(id = "false", expect = FORBIDDEN, desc = "still full after space was freed")

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node takes over the snapshot of another one: whole and sound, or not at all. */
+/** Tests that a node copies another's snapshot completely and intact, or not at all. */
 @Tag("G12")
 @Tag("G18")
 @Timeout(60)

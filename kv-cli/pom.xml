@@ -84,6 +84,12 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Faster TLS handshakes for the server. The libraries use it only if it is there. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-testkit</artifactId>

@@ -16,6 +16,7 @@ import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.connection.internal.AcceptedChannels;
 import io.holdfast.net.jetstream.JetStream;
+import io.holdfast.net.tls.ServerTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -187,6 +188,10 @@ public final class NatsServer implements AutoCloseable {
     }
     var address = (InetSocketAddress) bound.channel().localAddress();
     log.info("Serving NATS clients on {}:{}", options.host(), address.getPort());
+    ServerTls encryption = tls.current();
+    if (encryption != null) {
+      log.info("TLS for clients uses {}", encryption.implementation());
+    }
     events.opened(
         new ServerListener.Counts(clients::count, router::subscriptions, jetStream::consumers));
     serverInfo.boundTo(address);

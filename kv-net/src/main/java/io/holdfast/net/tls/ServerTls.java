@@ -7,6 +7,8 @@ import io.holdfast.kv.internal.CertifiedKey;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -17,9 +19,16 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** A server's loaded TLS certificates and key. Immutable. */
+/**
+ * A server's loaded TLS certificates and key. Uses BoringSSL if {@code
+ * netty-tcnative-boringssl-static} is on the class path and loads, because the JDK's handshakes are
+ * too slow for all clients of a failed node to reconnect within their leases. Immutable.
+ */
 public final class ServerTls {
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+  /** Netty's own switch, which Netty reads only once. */
+  private static final String JDK_ONLY = "io.netty.handler.ssl.noOpenSsl";
 
   private final TlsOptions options;
   private final SslContext context;
@@ -45,7 +54,7 @@ public final class ServerTls {
       CertifiedKey shown = CertifiedKey.read(options.certificate(), options.key());
       var builder =
           SslContextBuilder.forServer(shown.key(), shown.chain())
-              .sslProvider(SslProvider.JDK)
+              .sslProvider(provider(shown, authorities != null))
               .protocols(PROTOCOLS);
       if (authorities != null) {
         builder
@@ -56,6 +65,27 @@ public final class ServerTls {
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw PemFiles.unusable(e, options.certificate(), options.key(), authorities);
     }
+  }
+
+  /**
+   * BoringSSL cannot sign with a DSA key. It also refuses client certificates with P-521, Ed25519
+   * or RSASSA-PSS keys, and Netty has no option to allow them.
+   */
+  private static SslProvider provider(CertifiedKey shown, boolean verifiesClients) {
+    boolean supported =
+        !verifiesClients && List.of("RSA", "EC").contains(shown.key().getAlgorithm());
+    return supported
+            && !Boolean.getBoolean(JDK_ONLY)
+            && OpenSsl.isAvailable()
+            && "BoringSSL".equals(OpenSsl.versionString())
+        ? SslProvider.OPENSSL
+        : SslProvider.JDK;
+  }
+
+  /** {@return the name of the TLS implementation, for the log} */
+  @Internal
+  public String implementation() {
+    return context instanceof JdkSslContext ? "the JDK" : "BoringSSL";
   }
 
   /** {@return the settings that this context was loaded from} */

@@ -1,0 +1,8 @@
+package io.holdfast.net.tls;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(JdkTls.class)
+@Tag("extended")
+class JdkTlsGateTest extends TlsGateTest {}

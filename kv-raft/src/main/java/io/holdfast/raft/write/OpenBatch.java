@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of commands waiting to be batched. It is FIFO, except that {@linkplain
  * Submission#priority priority} commands pass those that do not fit into the next batch. They never
- * pass a write of their own client to the same key (guarantee G51). Guarded by the {@link Batcher}.
+ * pass a write of their own client to the same key (guarantee G51). They get up to half of a batch,
+ * and one client gets half of the capacity that is reserved for them. Guarded by the {@link
+ * Batcher}.
  */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();

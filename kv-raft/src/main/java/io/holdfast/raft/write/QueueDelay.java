@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds how long an ordinary command waits for its batch (guarantee G35). The wait is predicted
  * from the batches ahead of it and the recent commit times. What fits into the next batch is always
- * accepted, so the disk stays busy however slow it is. Guarded by the {@link Batcher}.
+ * accepted, so the disk stays busy however slow it is. If commits slow down, the newest commands
+ * that would wait more than {@link #MAX_TOTAL} are refused too. Commands of up to 4 KiB may wait
+ * one batch longer, so that large values cannot crowd them out. Guarded by the {@link Batcher}.
  */
 final class QueueDelay {
   /** With its own commit, a write then ends within the 2 s that NATS clients commonly wait. */

@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 
 /**
  * Bounds the scans in progress and the memory of large replies. A reply counts until its client has
- * read the backlog. Scans have a separate budget, so clients that stop reading do not block small
- * listings. Connections take turns, so a greedy client is refused before others are. Thread-safe.
+ * read the backlog, or the write deadline disconnects it. Scans have a separate budget, so clients
+ * that stop reading do not block small listings. Connections take turns, so a greedy client is
+ * refused before others are. Thread-safe.
  */
 public final class BulkBudget {
   private static final int SCANS_PER_CONNECTION = 2;

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits client connections so that the store and the other nodes still get file descriptors. */
+/**
+ * Limits client connections so that the store and the other nodes still get file descriptors. On
+ * Linux, a quarter of the free ones, but at most 1,024, are left for them.
+ */
 public final class DescriptorBudget {
   private static final Logger log = LoggerFactory.getLogger(DescriptorBudget.class);
   private static final String LIMIT = "Max open files";

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Lets an election finish when votes are slow to store, without judging it by an earlier one: a
- * candidate backs off once elections fail repeatedly. Thread-safe.
+ * candidate whose elections time out twice waits longer in each further one, up to 15 election
+ * timeouts, until a leader is known. Thread-safe.
  */
 public final class ElectionTimes {
   private static final int MAX_DOUBLINGS = 3;

@@ -50,6 +50,7 @@ public final class NettyLink implements PeerLink {
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(32 << 20, 128 << 20);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+  private static final long LOOKUP_TIMEOUT_SECONDS = 5;
 
   private final LinkOptions options;
   private final EventLoopGroup loops;
@@ -132,7 +133,18 @@ public final class NettyLink implements PeerLink {
    * within seconds, with an empty string if there is no response.
    */
   public CompletableFuture<String> inquire(InetSocketAddress address, String question) {
-    return Inquiry.send(outbound.clone(loops.next()), options, address, question);
+    // Netty would resolve the name on an event loop.
+    return CompletableFuture.supplyAsync(
+            () -> new InetSocketAddress(address.getHostString(), address.getPort()), threads)
+        .completeOnTimeout(
+            InetSocketAddress.createUnresolved(address.getHostString(), address.getPort()),
+            LOOKUP_TIMEOUT_SECONDS,
+            TimeUnit.SECONDS)
+        .thenCompose(
+            found ->
+                found.isUnresolved()
+                    ? CompletableFuture.completedFuture("")
+                    : Inquiry.send(outbound.clone(loops.next()), options, found, question));
   }
 
   @Override

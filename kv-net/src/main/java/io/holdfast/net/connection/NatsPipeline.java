@@ -112,7 +112,8 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
         SESSION,
         new SessionHandler(
             connection,
-            new Session(connection, router, limits.maxSubscriptions(), clients.catchUp(client)),
+            new ClientSession(
+                connection, router, limits.maxSubscriptions(), clients.catchUp(client)),
             new KeepAlive(connection, limits.pingInterval()),
             violations,
             limits.writeDeadline(),

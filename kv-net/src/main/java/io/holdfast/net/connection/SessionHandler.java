@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last inbound handler. Passes frames to the {@link Session} and channel events to the {@link
- * Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
+ * The last inbound handler. Passes frames to the {@link ClientSession} and channel events to the
+ * {@link Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
  */
 final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
 
   private final Connection connection;
-  private final Session session;
+  private final ClientSession session;
   private final KeepAlive liveness;
   private final ViolationLog violations;
   private final Duration writeDeadline;
@@ -28,7 +28,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
 
   SessionHandler(
       Connection connection,
-      Session session,
+      ClientSession session,
       KeepAlive liveness,
       ViolationLog violations,
       Duration writeDeadline,

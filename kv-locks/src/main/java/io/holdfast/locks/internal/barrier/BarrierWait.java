@@ -7,14 +7,14 @@ import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.BarrierBrokenException;
 import io.holdfast.locks.internal.session.LockListener;
-import io.holdfast.locks.internal.session.PendingCall;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code await} call on a barrier. Confined to the session's mailbox. */
-final class BarrierWait extends PendingCall<Integer> implements Participant.Listener {
+final class BarrierWait extends WaitingCall<Integer> implements Participant.Listener {
   private final NamedBarrier barrier;
   private final Backoff backoff;
   private @Nullable Participant participant;

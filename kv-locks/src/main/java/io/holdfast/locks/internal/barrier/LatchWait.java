@@ -10,14 +10,14 @@ import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.session.KeyWatcher;
 import io.holdfast.locks.internal.session.LockListener;
-import io.holdfast.locks.internal.session.PendingCall;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code await} call on a latch. Confined to the session's mailbox. */
-final class LatchWait extends PendingCall<Boolean> {
+final class LatchWait extends WaitingCall<Boolean> {
   private final NamedLatch latch;
   private final Backoff backoff;
   private final KeyWatcher watcher;

@@ -6,7 +6,7 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.MutexHandle;
-import io.holdfast.locks.internal.session.PendingCall;
+import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ public record Acquirer<H>(
 
   /** Returns how long a call may take: a single try still waits for the store's reply. */
   public static Duration limit(Duration timeout) {
-    return queues(timeout) ? timeout : PendingCall.FIRST_REPLY_TIMEOUT;
+    return queues(timeout) ? timeout : WaitingCall.FIRST_REPLY_TIMEOUT;
   }
 
   private Acquisition<H> orTimeout(Acquisition.Request request, Duration timeout) {

@@ -5,8 +5,8 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.LockListener;
-import io.holdfast.locks.internal.session.PendingCall;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result type
  */
-public final class Acquisition<T> extends PendingCall<T> implements Caller {
+public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   /** Converts the outcome to the caller's result. */
   public interface ResultMapper<T> {
     T granted(MutexHandle held);

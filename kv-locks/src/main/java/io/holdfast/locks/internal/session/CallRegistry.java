@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * mailbox too. The set of waiting calls is confined to the session's mailbox.
  */
 public final class CallRegistry {
-  private final Set<PendingCall<?>> calls = new LinkedHashSet<>();
+  private final Set<WaitingCall<?>> calls = new LinkedHashSet<>();
   private final AtomicInteger unfinished = new AtomicInteger();
   private final int max;
   private boolean closed;
@@ -48,17 +48,17 @@ public final class CallRegistry {
   }
 
   /** Returns false if the client no longer accepts calls. */
-  boolean add(PendingCall<?> call) {
+  boolean add(WaitingCall<?> call) {
     return !closed && calls.add(call);
   }
 
-  void remove(PendingCall<?> call) {
+  void remove(WaitingCall<?> call) {
     calls.remove(call);
   }
 
   /** Fails all current and future calls. */
   public void close() {
     closed = true;
-    List.copyOf(calls).forEach(PendingCall::closed);
+    List.copyOf(calls).forEach(WaitingCall::closed);
   }
 }

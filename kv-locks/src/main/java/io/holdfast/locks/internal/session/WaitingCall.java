@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * @param <T> the result type
  */
-public abstract class PendingCall<T> {
+public abstract class WaitingCall<T> {
   /** How long a call waits for the store's first reply, even if its own timeout is shorter. */
   public static final Duration FIRST_REPLY_TIMEOUT = Duration.ofSeconds(3);
 
@@ -29,7 +29,7 @@ public abstract class PendingCall<T> {
   /** Volatile so that the thread that completes the future can see whether the call has ended. */
   private volatile boolean over;
 
-  protected PendingCall(Session session, Duration timeout) {
+  protected WaitingCall(Session session, Duration timeout) {
     this.session = session;
     this.timeout = timeout.isNegative() ? Duration.ZERO : timeout;
     this.startNanos = session.clock.nanos();

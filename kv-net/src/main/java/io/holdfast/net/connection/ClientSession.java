@@ -15,7 +15,7 @@ import java.util.Map;
 /**
  * Executes one client's frames and owns its subscriptions. Confined to the connection's event loop.
  */
-final class Session {
+final class ClientSession {
   private static final Permissions NOTHING = Permissions.ofBuckets(Map.of());
 
   private final Connection connection;
@@ -25,7 +25,7 @@ final class Session {
   private final Map<String, Subscription> subscriptions = new HashMap<>();
 
   /** {@code onConnected} runs after the first {@code PONG}, which ends a client's handshake. */
-  Session(Connection connection, Router router, int maxSubscriptions, Runnable onConnected) {
+  ClientSession(Connection connection, Router router, int maxSubscriptions, Runnable onConnected) {
     this.connection = connection;
     this.router = router;
     this.maxSubscriptions = maxSubscriptions;

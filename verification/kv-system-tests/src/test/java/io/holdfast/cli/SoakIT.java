@@ -72,7 +72,7 @@ class SoakIT {
   private final Queue<String> failures = new ArrayBlockingQueue<>(20);
   private final Set<String> firstIndexes = ConcurrentHashMap.newKeySet();
 
-  /** The largest size of n1's directory in each half of the run. */
+  /** The largest size of n1's directory before and after the second compaction of its log. */
   private final AtomicLongArray directoryBytes = new AtomicLongArray(2);
 
   /** Each step holds the read lock, so that a sample can wait until none is under way. */
@@ -132,7 +132,7 @@ class SoakIT {
             number -> load.use(recipe, recipe.id() + "-" + number));
       }
       repeat(threads, "large value", TIME.dividedBy(LARGE_VALUES), number -> load.put(LARGE));
-      repeat(threads, "disk sample", TIME.dividedBy(300), number -> sampleDisk(cluster, start));
+      repeat(threads, "disk sample", TIME.dividedBy(300), number -> sampleDisk(cluster));
       for (int round = 1; round <= ROUNDS; round++) {
         // The leader in odd rounds, a follower in even ones.
         lead(cluster, admin, round % 2 == 1 ? 2 : 1);
@@ -192,13 +192,12 @@ class SoakIT {
     cluster.awaitReady();
   }
 
-  private void sampleDisk(ClusterProcesses cluster, long start)
-      throws IOException, InterruptedException {
+  private void sampleDisk(ClusterProcesses cluster) throws IOException, InterruptedException {
     cluster.metrics(1).stream()
         .filter(line -> line.startsWith("holdfast_log_first"))
         .forEach(firstIndexes::add);
-    int half = System.nanoTime() - start < TIME.toNanos() / 2 ? 0 : 1;
-    directoryBytes.accumulateAndGet(half, size(folder.resolve("n1").toFile()), Math::max);
+    int period = firstIndexes.size() <= 2 ? 0 : 1;
+    directoryBytes.accumulateAndGet(period, size(folder.resolve("n1").toFile()), Math::max);
   }
 
   /** Unlike {@code Files.walk}, this tolerates files that disappear meanwhile. */
@@ -238,7 +237,7 @@ class SoakIT {
     System.out.printf(
         "%d steps in %s; n1 compacted its log %d times; its directory peaked at %d MiB early and %d MiB late%n",
         steps.get(), TIME, compactions, directoryBytes.get(0) >> 20, directoryBytes.get(1) >> 20);
-    if (compactions < 2) {
+    if (compactions < 3) {
       found.add("the log was compacted only " + compactions + " times");
     }
     if (directoryBytes.get(1) > directoryBytes.get(0) + DIRECTORY_MARGIN) {

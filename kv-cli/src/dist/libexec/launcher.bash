@@ -119,6 +119,8 @@ launch() {
   server_options+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500)
   server_options+=(-XX:Tier3InvokeNotifyFreqLog=7)
   server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
+  # Before Java 25, sampling the counters for jstat wakes an idle JVM 20 times a second.
+  [ "$java_major" -ge 25 ] || server_options+=(-XX:PerfDataSamplingInterval=1000)
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.

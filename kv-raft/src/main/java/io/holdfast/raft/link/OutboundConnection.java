@@ -69,6 +69,10 @@ final class OutboundConnection {
   private static final Logger logger = LoggerFactory.getLogger(OutboundConnection.class);
 
   private static final Duration TICK = Duration.ofMillis(200);
+
+  /** No longer than the shortest timeout, so that a request sent meanwhile does not end late. */
+  private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
   /** The minimum assumed bandwidth, used to extend timeouts for large requests. */
@@ -237,7 +241,9 @@ final class OutboundConnection {
     if (ready == on && silent > longest / 2) {
       on.writeAndFlush(new LinkFrame.Ping());
     }
-    on.eventLoop().schedule(() -> tick(on), TICK.toMillis(), TimeUnit.MILLISECONDS);
+    long untilPing = calls.isEmpty() ? Math.min(IDLE_TICK.toNanos(), longest / 2 - silent) : 0;
+    on.eventLoop()
+        .schedule(() -> tick(on), Math.max(TICK.toNanos(), untilPing), TimeUnit.NANOSECONDS);
   }
 
   private final class Handlers extends ChannelInitializer<Channel> {

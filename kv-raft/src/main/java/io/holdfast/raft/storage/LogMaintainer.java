@@ -76,7 +76,7 @@ final class LogMaintainer implements Runnable {
         boolean prepared = prepare();
         settle(quiet);
         boolean recorded = recordPositionIfDue();
-        park(prepared && quiet && recorded, seen);
+        park(prepared && quiet, recorded, seen);
       } catch (HoldfastException e) {
         LOG.error("Log maintenance failed", e);
         return;
@@ -134,12 +134,15 @@ final class LogMaintainer implements Runnable {
     return true;
   }
 
-  private void park(boolean indefinitely, long seen) {
-    if (!indefinitely) {
+  private void park(boolean idle, boolean recorded, long seen) {
+    if (!idle) {
       LockSupport.parkNanos(this, tickNanos);
       return;
     }
-    while (writes.prepareToPark(seen) && !stopped) {
+    if (!recorded && writes.prepareToPark(seen) && !stopped) {
+      LockSupport.parkNanos(this, recordedNanos + POSITION_NANOS - System.nanoTime());
+    }
+    while (recorded && writes.prepareToPark(seen) && !stopped) {
       LockSupport.park(this);
     }
     writes.resume();

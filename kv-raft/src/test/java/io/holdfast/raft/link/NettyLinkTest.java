@@ -178,6 +178,7 @@ class NettyLinkTest {
 
   @Test
   void shouldFailAllRequestsToAPeerWhenItsPriorityConnectionStalls() throws Exception {
+    var large = bytes(30_000_000);
     try (var silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) silent.getLocalSocketAddress());
       var one = keep(NettyLink.open(options("cluster", ONE).stalledAfter(Duration.ofSeconds(1))));
@@ -187,12 +188,16 @@ class NettyLinkTest {
         connect(one, TWO);
         var vote = ask(one, TWO, vote(1), LONG);
         // By itself it would be waited for longer than this test does.
-        var entries = ask(one, TWO, bytes(30_000_000), LONG);
+        var entries = ask(one, TWO, large, LONG);
 
         assertInstanceOf(RemotingException.class, failureOf(vote));
         assertInstanceOf(RemotingException.class, failureOf(entries));
         assertNotNull(urgent.read());
-        assertNull(bulk.read(), "it is still open, or brought everything");
+        LinkFrame frame = bulk.read();
+        while (frame instanceof LinkFrame.Ping) { // sent if the connection was idle at first
+          frame = bulk.read();
+        }
+        assertNull(frame, "it is still open, or brought everything");
       }
     }
   }

@@ -25,6 +25,7 @@ import io.holdfast.raft.engine.internal.jraft.LeaderMonitor;
 import io.holdfast.raft.engine.internal.jraft.PreVotes;
 import io.holdfast.raft.engine.internal.jraft.ProposalClosure;
 import io.holdfast.raft.engine.internal.jraft.ReadIndexGuard;
+import io.holdfast.raft.engine.internal.jraft.ReadRounds;
 import io.holdfast.raft.engine.internal.jraft.SignalGuard;
 import io.holdfast.raft.engine.internal.jraft.SnapshotChunks;
 import io.holdfast.raft.engine.internal.jraft.SoleVoter;
@@ -60,6 +61,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final SnapshotChunks transfers;
   private final PeerLink link;
   private final ReadIndexGuard reads;
+  private final ReadRounds rounds;
   private final Voters voters;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -70,14 +72,16 @@ public final class EngineGroup implements ConsensusGroup {
       SoleVoter sole,
       GroupStorage storage,
       SnapshotChunks transfers,
-      PeerLink link) {
+      PeerLink link,
+      Replica replica) {
     this.node = node;
     this.self = self;
     this.log = log;
     this.sole = sole;
     this.snapshots = storage.snapshots();
     this.reads = new ReadIndexGuard(node, storage.vote());
-    this.voters = new JRaftVoters(node, link, storage.vote(), sole);
+    this.rounds = new ReadRounds(reads, self, link, this, replica);
+    this.voters = new JRaftVoters(node, link, storage.vote(), sole, rounds);
     this.transfers = transfers;
     this.link = link;
   }
@@ -99,18 +103,19 @@ public final class EngineGroup implements ConsensusGroup {
     var elections = new ElectionTimes(settings.electionTimeout());
     var services =
         new JRaftServices(log, new JRaftMetaStorage(storage.vote(), start, elections), snapshots);
-    var machine = new JRaftStateMachine(start, background, elections);
-    var options = JRaftOptions.of(settings, services, link, machine);
     // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
     JRaftExecutor.register(settings.group());
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
-    var group = new EngineGroup(node, self, log, sole, storage, snapshots.chunks(), link);
+    var group = new EngineGroup(node, self, log, sole, storage, snapshots.chunks(), link, start);
+    var machine = new JRaftStateMachine(start, background, elections, group.rounds);
+    var options = JRaftOptions.of(settings, services, link, machine);
     if (!node.init(options)) {
       group.close();
       throw start.failure(settings);
     }
+    group.rounds.start();
     var monitor = new LeaderMonitor(link);
     options.electEarlyIf(node, monitor::isLeaderGone);
     link.serve(
@@ -118,6 +123,7 @@ public final class EngineGroup implements ConsensusGroup {
             (RaftServerService) node,
             new PreVotes(node, storage),
             group.reads,
+            group.rounds,
             snapshots.chunks(),
             start,
             monitor,
@@ -196,7 +202,7 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public void confirmReads(ReadConfirmation confirmation) {
-    reads.confirm(confirmation);
+    rounds.confirm(confirmation);
   }
 
   @Override

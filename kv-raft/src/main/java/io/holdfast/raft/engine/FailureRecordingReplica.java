@@ -78,6 +78,11 @@ final class FailureRecordingReplica implements Replica {
   }
 
   @Override
+  public void awaitsCommit(long index) {
+    replica.awaitsCommit(index);
+  }
+
+  @Override
   public void voting(Set<Member> voters) {
     replica.voting(voters);
   }

@@ -48,6 +48,9 @@ public interface Replica {
    */
   default void received(long term, long index) {}
 
+  /** Reports that a read waits for an entry whose commit this follower has not learned. */
+  default void awaitsCommit(long index) {}
+
   /**
    * Reports the voters of a configuration about to be appended, including old voters during joint
    * consensus.

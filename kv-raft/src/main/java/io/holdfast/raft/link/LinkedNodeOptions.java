@@ -59,7 +59,8 @@ public final class LinkedNodeOptions extends NodeOptions {
     return resignedTerm.getAndAccumulate(term, Math::max) < term;
   }
 
-  boolean hasResigned(long term) {
+  /** Returns whether {@link #resign} was called for this or a later term. */
+  public boolean hasResigned(long term) {
     return term <= resignedTerm.get();
   }
 

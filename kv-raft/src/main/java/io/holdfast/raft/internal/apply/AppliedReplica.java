@@ -78,6 +78,9 @@ public final class AppliedReplica implements Replica {
   private volatile long appliedIndex;
   private volatile boolean restoring;
 
+  /** The index that the latest read waits for. */
+  private volatile long readIndex;
+
   /** Confined to the apply thread. */
   private MemberList members = MemberList.NONE;
 
@@ -122,7 +125,10 @@ public final class AppliedReplica implements Replica {
     // The reply to a forwarded write reports the commit index, but it can overtake the entry.
     this.commitPoller =
         CommitPoller.on(
-            group, () -> !writes.awaitsLeader() && (writes.isForwarding() || state.isWatched()));
+            group,
+            () ->
+                readIndex > appliedIndex
+                    || (!writes.awaitsLeader() && (writes.isForwarding() || state.isWatched())));
   }
 
   /**
@@ -274,6 +280,12 @@ public final class AppliedReplica implements Replica {
   @Override
   public void received(long term, long index) {
     commitPoller.received(new LogPosition(term, index));
+  }
+
+  @Override
+  public void awaitsCommit(long index) {
+    readIndex = index;
+    commitPoller.poll();
   }
 
   @Override

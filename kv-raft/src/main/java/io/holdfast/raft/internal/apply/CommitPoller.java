@@ -85,7 +85,7 @@ final class CommitPoller {
     poll();
   }
 
-  private void poll() {
+  void poll() {
     Request request;
     synchronized (this) {
       boolean due = received.term() == term && term != blockedTerm && received.isAfter(covered);

@@ -24,6 +24,7 @@ public final class JRaftRequestHandler implements PeerRequests {
   private final RaftServerService node;
   private final PreVotes preVotes;
   private final ReadIndexGuard reads;
+  private final ReadRounds rounds;
   private final SnapshotChunks snapshots;
   private final Replica replica;
   private final LeaderMonitor monitor;
@@ -33,6 +34,7 @@ public final class JRaftRequestHandler implements PeerRequests {
       RaftServerService node,
       PreVotes preVotes,
       ReadIndexGuard reads,
+      ReadRounds rounds,
       SnapshotChunks snapshots,
       Replica replica,
       LeaderMonitor monitor,
@@ -42,6 +44,7 @@ public final class JRaftRequestHandler implements PeerRequests {
     this.node = node;
     this.preVotes = preVotes;
     this.reads = reads;
+    this.rounds = rounds;
     this.snapshots = snapshots;
     this.replica = replica;
   }
@@ -60,7 +63,7 @@ public final class JRaftRequestHandler implements PeerRequests {
           && bytes.size() <= MAX_QUICK_BYTES
           && replica.answersQuickly(bytes.byteAt(0));
     }
-    return false;
+    return request instanceof RpcRequests.ReadIndexRequest;
   }
 
   @Override
@@ -85,8 +88,7 @@ public final class JRaftRequestHandler implements PeerRequests {
       return vote.getPreVote() ? preVotes.answer(vote) : node.handleRequestVoteRequest(vote);
     }
     if (request instanceof RpcRequests.ReadIndexRequest read) {
-      node.handleReadIndexRequest(read, new ReadAnswer(answer));
-      return null;
+      return readIndex(read, answer);
     }
     if (request instanceof RpcRequests.TimeoutNowRequest now) {
       return node.handleTimeoutNowRequest(
@@ -119,6 +121,20 @@ public final class JRaftRequestHandler implements PeerRequests {
     }
     throw new IllegalArgumentException(
         request.getClass().getSimpleName() + " is not a supported peer request");
+  }
+
+  /** Runs on the event loop, so a round of JRaft, which takes the node's lock, goes to its pool. */
+  private @Nullable Message readIndex(RpcRequests.ReadIndexRequest read, Consumer<Message> answer) {
+    Message direct = rounds.answer(read);
+    if (direct != null
+        || reads.inPool(() -> node.handleReadIndexRequest(read, new ReadAnswer(answer)))) {
+      return direct;
+    }
+    return RpcFactoryHelper.responseFactory()
+        .newResponse(
+            RpcRequests.ReadIndexResponse.getDefaultInstance(),
+            RaftError.EBUSY,
+            "no thread is available");
   }
 
   private static RpcRequestClosure later(Consumer<Message> answer, Message kind) {

@@ -32,6 +32,10 @@ final class JRaftSnapshotReader extends SnapshotReader {
     return snapshot.content();
   }
 
+  long lastIndex() {
+    return snapshot.meta().lastIncludedIndex();
+  }
+
   @Override
   public boolean init(Void options) {
     return true;

@@ -3,6 +3,7 @@ package io.holdfast.raft.engine.internal.jraft;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -36,9 +37,12 @@ public final class JRaftStateMachine extends StateMachineAdapter {
   private final Replica replica;
   private final Executor background;
   private final ElectionTimes elections;
+  private final ReadRounds reads;
   private volatile boolean loading;
 
-  public JRaftStateMachine(Replica replica, Executor background, ElectionTimes elections) {
+  public JRaftStateMachine(
+      Replica replica, Executor background, ElectionTimes elections, ReadRounds reads) {
+    this.reads = reads;
     this.elections = elections;
     this.replica = replica;
     this.background = background;
@@ -67,7 +71,14 @@ public final class JRaftStateMachine extends StateMachineAdapter {
   @Override
   public void onLeaderStart(long term) {
     elections.leaderKnown();
+    reads.leading(term);
     replica.leading(term);
+  }
+
+  @Override
+  public void onConfigurationCommitted(Configuration voters) {
+    super.onConfigurationCommitted(voters);
+    reads.voters().committed(voters.listPeers());
   }
 
   @Override
@@ -78,11 +89,13 @@ public final class JRaftStateMachine extends StateMachineAdapter {
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
     elections.leaderKnown();
+    reads.following(context.getLeaderId().copy());
     replica.following(Member.at(context.getLeaderId().getEndpoint()), context.getTerm());
   }
 
   @Override
   public void onStopFollowing(LeaderChangeContext context) {
+    reads.following(null);
     replica.notFollowing();
   }
 
@@ -131,6 +144,7 @@ public final class JRaftStateMachine extends StateMachineAdapter {
     loading = true;
     try (var content = ((JRaftSnapshotReader) reader).content()) {
       replica.restore(content);
+      reads.snapshotLoaded(((JRaftSnapshotReader) reader).lastIndex());
       return true;
     } catch (RuntimeException | IOException | Error e) {
       stop("the snapshot could not be read", e);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Learners are not used, because JRaft keeps a promoted learner's replicator in learner mode and
  * then stops it. A new node instead catches up before the configuration change starts.
  */
-public record JRaftVoters(Node node, PeerLink link, VoteFile vote, SoleVoter configurations)
+public record JRaftVoters(
+    Node node, PeerLink link, VoteFile vote, SoleVoter configurations, ReadRounds reads)
     implements Voters {
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -54,7 +55,13 @@ public record JRaftVoters(Node node, PeerLink link, VoteFile vote, SoleVoter con
   @Override
   public void change(Set<Member> to, Consumer<@Nullable String> done) {
     var voters = new Configuration(to.stream().map(PeerIds::of).toList());
-    node.changePeers(voters, status -> done.accept(reason(status)));
+    reads.voters().changeStarted();
+    node.changePeers(
+        voters,
+        status -> {
+          reads.voters().changeEnded();
+          done.accept(reason(status));
+        });
   }
 
   @Override

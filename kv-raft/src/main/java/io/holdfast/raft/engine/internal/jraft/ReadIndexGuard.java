@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
@@ -11,6 +12,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.raft.engine.ReadConfirmation;
 import io.holdfast.raft.storage.VoteFile;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
@@ -75,7 +77,7 @@ public record ReadIndexGuard(Node node, VoteFile vote) {
   }
 
   /** Returns false if no thread is available for {@code task}. */
-  private boolean inPool(Runnable task) {
+  boolean inPool(Runnable task) {
     try {
       var unused = ThreadPoolsFactory.runInThread(node.getGroupId(), task);
       return true;
@@ -91,7 +93,8 @@ public record ReadIndexGuard(Node node, VoteFile vote) {
         : new Status(RaftError.EAGAIN, "the leader is changing or is being removed");
   }
 
-  private long term() {
+  /** Returns the stored term, or a negative number if the node is stopping. */
+  long term() {
     try {
       return vote.read().term();
     } catch (HoldfastException stopping) {
@@ -100,10 +103,15 @@ public record ReadIndexGuard(Node node, VoteFile vote) {
   }
 
   private boolean leadsAsVoter() {
+    return voters().contains(node.getNodeId().getPeerId());
+  }
+
+  /** Returns a leader's voters, or none on any other node. Takes the node's lock. */
+  List<PeerId> voters() {
     try {
-      return node.listPeers().contains(node.getNodeId().getPeerId());
+      return node.listPeers();
     } catch (IllegalStateException notLeader) {
-      return false;
+      return List.of();
     }
   }
 }

@@ -207,6 +207,7 @@ public final class BenchCommand implements Callable<Integer> {
         disk.fileSystem(),
         contenders.stream().map(one -> one.name() + " (" + one.durability().label() + ")").toList(),
         plan.warmUp(),
+        plan.untilSteady(),
         plan.round(),
         plan.rounds(),
         plan.load().valueBytes(),

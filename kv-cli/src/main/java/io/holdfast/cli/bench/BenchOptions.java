@@ -66,16 +66,18 @@ final class BenchOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Unmeasured time before each row, 0s to 1m (default: 3s; 20s with a queue workload).")
+          "Unmeasured time before each row, 0s to 1m (default: until the rate is steady;"
+              + " 3s for start and overload; 20s for queue).")
   private @Nullable Duration warmUp;
 
   @Option(
       names = "--duration",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      defaultValue = "2s",
-      description = "Length of a round, 50ms to 10m (default: ${DEFAULT-VALUE}).")
-  private Duration round = Duration.ZERO;
+      description =
+          "Length of a round, 50ms to 10m (default: 2s, and up to 20s more in all"
+              + " if a p99 needs more samples).")
+  private @Nullable Duration duration;
 
   @Option(
       names = "--rounds",
@@ -126,6 +128,7 @@ final class BenchOptions {
     boolean queues = chosen.stream().anyMatch(QUEUES::contains);
     // JIT compilation would otherwise dominate the CPU time of the first queues.
     Duration unmeasured = warmUp == null ? Duration.ofSeconds(queues ? 20 : 3) : warmUp;
+    Duration round = duration == null ? Duration.ofSeconds(2) : duration;
     Limits.check("--warm-up", unmeasured.toMillis(), 0, 60_000);
     Limits.check("--queue-timeout in seconds", queueTimeout.toSeconds(), 1, 3_600);
     if (waiters != null) {
@@ -155,6 +158,8 @@ final class BenchOptions {
     return new BenchPlan(
         chosen.stream().flatMap(one -> rows(one).stream()).toList(),
         unmeasured,
+        warmUp == null,
+        Duration.ofSeconds(duration == null ? 20 : 0),
         round,
         rounds,
         new LoadOptions(keys == null ? 10_000 : keys, valueBytes, rate),

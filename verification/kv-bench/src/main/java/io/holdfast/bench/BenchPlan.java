@@ -9,6 +9,8 @@ import java.util.List;
  * The rows and settings of a benchmark run.
  *
  * @param warmUp the unmeasured time per server and row
+ * @param untilSteady whether closed and paced loads instead warm up until they are steady
+ * @param extra how long a row that compares a p99 may run on to collect enough samples
  * @param round the length of one round
  * @param rounds the number of rounds per server and row
  * @param startKeys the number of keys loaded before measuring crash recovery
@@ -17,6 +19,8 @@ import java.util.List;
 public record BenchPlan(
     List<Row> rows,
     Duration warmUp,
+    boolean untilSteady,
+    Duration extra,
     Duration round,
     int rounds,
     LoadOptions load,

@@ -1,6 +1,7 @@
 package io.holdfast.bench;
 
 import io.holdfast.bench.load.Load;
+import io.holdfast.bench.load.LoadOptions;
 import io.holdfast.bench.load.Loads;
 import io.holdfast.bench.load.Metric;
 import io.holdfast.bench.load.OverloadLoad;
@@ -9,6 +10,7 @@ import io.holdfast.bench.load.RoundResult;
 import io.holdfast.bench.load.Row;
 import io.holdfast.bench.load.Workload;
 import io.holdfast.bench.machine.DiskBaseline;
+import io.holdfast.bench.machine.ProcessUsage;
 import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.report.Report;
 import io.holdfast.bench.report.RowReport;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.HdrHistogram.Histogram;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class BenchRun {
   private static final Logger logger = LoggerFactory.getLogger(BenchRun.class);
   private static final Duration DISK_SAMPLE = Duration.ofMillis(300);
+  private static final Duration FIRST_SECONDS = Duration.ofSeconds(5);
   private static final Duration IDLE = Duration.ofSeconds(2);
 
   private final BenchPlan plan;
@@ -86,23 +90,64 @@ public final class BenchRun {
     Map<Contender, List<RoundResult>> results = none();
     try {
       for (Contender contender : contenders) {
-        attempt(results, contender, own -> prepare(row, contender, loads));
+        attempt(results, contender, own -> prepare(row, contender, loads, own));
       }
       interleave(
           results,
           List.copyOf(loads.keySet()),
           row.label(),
           contender -> round(row, contender, Objects.requireNonNull(loads.get(contender))));
+      if (row.workload().headlines().contains(Metric.P99)) {
+        for (var each : loads.entrySet()) {
+          progress.show(row.label(), each.getKey().name(), "more samples");
+          attempt(results, each.getKey(), own -> addSamples(each.getValue(), own));
+        }
+      }
       return results;
     } finally {
       loads.values().forEach(Load::close);
     }
   }
 
+  private void addSamples(Load load, List<RoundResult> own) throws InterruptedException {
+    long left = plan.extra().dividedBy(plan.round());
+    while (left-- > 0 && samples(own) < ServerResult.P99_SAMPLES) {
+      own.add(load.round(plan.round()).samplesOnly());
+    }
+  }
+
+  private static long samples(List<RoundResult> rounds) {
+    return rounds.stream()
+        .flatMap(round -> round.latencies().stream())
+        .mapToLong(Histogram::getTotalCount)
+        .sum();
+  }
+
+  /** Users meet these seconds after every restart, and the warm-up hides them. */
+  private RoundResult firstSeconds(BenchTarget target) throws Exception {
+    var oneKey = new LoadOptions(1, plan.load().valueBytes(), 0);
+    try (Load puts = Loads.prepare(new Row(Workload.PUT, 1, 1), target, oneKey)) {
+      RoundResult first = puts.round(FIRST_SECONDS);
+      return new RoundResult(
+          Map.of(
+              Metric.FIRST_RATE,
+              first.figure(Metric.RATE),
+              Metric.ERRORS,
+              first.figure(Metric.ERRORS)),
+          first.firstError());
+    }
+  }
+
   /** Prepares and warms up a load, unless the server does not support the workload. */
-  private void prepare(Row row, Contender contender, Map<Contender, Load> loads) throws Exception {
+  private void prepare(
+      Row row, Contender contender, Map<Contender, Load> loads, List<RoundResult> own)
+      throws Exception {
     progress.show(row.label(), contender.name(), "warm-up");
+    boolean fresh = !contender.isRunning();
     BenchTarget target = contender.start();
+    if (fresh && plan.untilSteady()) {
+      own.add(firstSeconds(target));
+    }
     if (row.workload().watches() && !target.watches()) {
       return;
     }
@@ -120,7 +165,14 @@ public final class BenchRun {
       load = Loads.prepare(row, target, plan.load());
     }
     loads.put(contender, load);
-    if (!plan.warmUp().isZero()) {
+    if (plan.untilSteady() && queue.isEmpty() && !row.workload().overloads()) {
+      var server = new ProcessUsage(target.pids());
+      if (!WarmUp.untilSteady(
+          load, () -> server.compiling().plus(ProcessUsage.ofThisProcess().compiling()))) {
+        logger.warn(
+            "{} was still warming up after a minute of '{}'", contender.name(), row.label());
+      }
+    } else if (!plan.warmUp().isZero()) {
       load.warmUp(plan.warmUp());
     }
   }

@@ -43,6 +43,10 @@ public final class Contender implements AutoCloseable {
     return nodes;
   }
 
+  boolean isRunning() {
+    return running != null;
+  }
+
   /** Returns the running server. */
   BenchTarget target() {
     if (running == null) {

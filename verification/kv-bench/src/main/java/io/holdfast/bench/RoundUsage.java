@@ -58,7 +58,9 @@ record RoundUsage(
       return round;
     }
     RoundResult result =
-        round.with(Metric.CPU_PER_OPERATION, round.figure(Metric.SERVER_CPU) * 1e6 / rate);
+        round
+            .with(Metric.CPU_PER_OPERATION, round.figure(Metric.SERVER_CPU) * 1e6 / rate)
+            .with(Metric.CLIENT_CPU_PER_OPERATION, round.figure(Metric.CLIENT_CPU) * 1e6 / rate);
     long switches =
         used.contextSwitches().entrySet().stream()
             .mapToLong(

@@ -100,6 +100,8 @@ class BenchRunTest {
           new BenchPlan(
               List.of(new Row(workload, 1, 1)),
               Duration.ZERO,
+              false,
+              Duration.ZERO,
               round,
               1,
               new LoadOptions(10, 8, 0),

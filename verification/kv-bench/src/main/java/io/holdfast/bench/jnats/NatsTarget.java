@@ -166,12 +166,22 @@ public final class NatsTarget implements BenchTarget {
     return pids;
   }
 
+  /** Returns the leader's URL in a cluster of our own, and otherwise the URLs as given. */
+  private String clientUrl() throws IOException, InterruptedException {
+    if (processes.size() <= 1) {
+      return url;
+    }
+    List<String> urls = List.of(url.split(","));
+    return holdfast ? LeaderFinder.ofHoldfast(urls) : LeaderFinder.ofNats(urls, bucket);
+  }
+
   @Override
   public BenchClient connect() throws IOException, InterruptedException {
+    String at = clientUrl();
     Connection connection =
         Nats.connect(
             new Options.Builder()
-                .servers(url.split(","))
+                .servers(at.split(","))
                 .connectionTimeout(CONNECT_TIMEOUT)
                 // The default listener prints every flow control message.
                 .errorListener(new ErrorListener() {})
@@ -179,7 +189,7 @@ public final class NatsTarget implements BenchTarget {
     return new JnatsClient(
         connection,
         bucket,
-        holdfast ? new HoldfastLocks(url, lockBucket()) : new HandWrittenLocks(connection, bucket));
+        holdfast ? new HoldfastLocks(at, lockBucket()) : new HandWrittenLocks(connection, bucket));
   }
 
   @Override
@@ -188,8 +198,8 @@ public final class NatsTarget implements BenchTarget {
   }
 
   @Override
-  public QueueClient connectQueue(QueueClient.Kind kind) throws InterruptedException {
-    return new HoldfastQueueClient(kind, options(url), lockBucket());
+  public QueueClient connectQueue(QueueClient.Kind kind) throws IOException, InterruptedException {
+    return new HoldfastQueueClient(kind, options(clientUrl()), lockBucket());
   }
 
   @Override

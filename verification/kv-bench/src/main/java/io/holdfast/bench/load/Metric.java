@@ -12,6 +12,10 @@ public enum Metric {
   P99("p99", "µs", Better.LESS),
   /** 99.9th percentile of the latency. */
   P999("p99.9", "µs", Better.LESS),
+  /** The latencies of all rounds, from which {@link #P99} and {@link #P999} are taken. */
+  SAMPLES("samples", "", Better.MORE),
+  /** The puts per second of one caller in the first five seconds of a new server. */
+  FIRST_RATE("first 5 s after the start: put, 1 caller", "/s", Better.MORE),
   /** The highest grant count of any caller divided by the lowest; 1 is fair. */
   FAIRNESS("fairness", "", Better.LESS),
   /** Rejected attempts per successful operation. */
@@ -34,6 +38,8 @@ public enum Metric {
   SERVER_CPU("server cpu", "", Better.LESS),
   /** CPU time of all server nodes per operation. */
   CPU_PER_OPERATION("server cpu per operation", "µs", Better.LESS),
+  /** CPU time of this process per operation. */
+  CLIENT_CPU_PER_OPERATION("client cpu per operation", "µs", Better.LESS),
   /** Voluntary context switches of all server nodes per operation. */
   SWITCHES_PER_OPERATION("context switches per operation", "", Better.LESS),
   /** Resident memory of the server at the end of the round. */

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,15 +68,36 @@ public final class ProcessUsage {
   /** Returns the voluntary context switches of each live thread. Empty except on Linux. */
   public Map<Path, Long> contextSwitches() {
     var counts = new HashMap<Path, Long>();
+    threads()
+        .forEach(thread -> contextSwitches(thread).ifPresent(count -> counts.put(thread, count)));
+    return Map.copyOf(counts);
+  }
+
+  /** Returns the CPU time of the live JIT compiler threads. Zero except for a JVM on Linux. */
+  public Duration compiling() {
+    return Duration.ofNanos(threads().stream().mapToLong(ProcessUsage::compilingNanos).sum());
+  }
+
+  private static long compilingNanos(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
+          : 0;
+    } catch (IOException ended) {
+      return 0;
+    }
+  }
+
+  private List<Path> threads() {
+    var all = new ArrayList<Path>();
     for (long pid : pids) {
       try (var threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-        threads.forEach(
-            thread -> contextSwitches(thread).ifPresent(count -> counts.put(thread, count)));
+        threads.forEach(all::add);
       } catch (IOException | UncheckedIOException unavailable) {
-        return Map.of();
+        return List.of();
       }
     }
-    return Map.copyOf(counts);
+    return all;
   }
 
   private static OptionalLong contextSwitches(Path thread) {

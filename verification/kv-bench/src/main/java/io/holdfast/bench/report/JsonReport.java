@@ -28,6 +28,7 @@ public final class JsonReport implements Report {
     fields.put("data", setting.data());
     fields.put("servers", setting.servers());
     fields.put("warmUpMillis", setting.warmUp().toMillis());
+    fields.put("warmUpUntilSteady", setting.untilSteady());
     fields.put("roundMillis", setting.round().toMillis());
     fields.put("rounds", setting.rounds());
     fields.put("valueBytes", setting.valueBytes());

@@ -3,6 +3,8 @@ package io.holdfast.bench.report;
 import io.holdfast.bench.load.Metric;
 import io.holdfast.bench.load.Metric.Better;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Prints a Markdown table with one column per server. Ratios where Holdfast is worse are bold. */
 public final class MarkdownReport implements Report {
@@ -25,7 +27,11 @@ public final class MarkdownReport implements Report {
 
   @Override
   public void row(RowReport row) {
-    for (Metric figure : row.headlines()) {
+    var shown = new ArrayList<>(row.headlines());
+    if (row.servers().get(0).figure(Metric.CPU_PER_OPERATION).isPresent()) {
+      shown.addAll(List.of(Metric.CPU_PER_OPERATION, Metric.CLIENT_CPU_PER_OPERATION));
+    }
+    for (Metric figure : shown) {
       var line = new StringBuilder("| ").append(row.label(figure));
       if (!figure.unit().isEmpty()) {
         line.append(", ").append(figure.unit());

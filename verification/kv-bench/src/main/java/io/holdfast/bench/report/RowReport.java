@@ -25,6 +25,9 @@ public record RowReport(Row row, DiskBaseline.Sample disk, List<ServerResult> se
     if (servers.get(0).figure(Metric.OF_DISK).isPresent()) {
       shown.add(Metric.OF_DISK);
     }
+    if (servers.get(0).figure(Metric.FIRST_RATE).isPresent()) {
+      shown.add(Metric.FIRST_RATE);
+    }
     return shown;
   }
 
@@ -45,7 +48,8 @@ public record RowReport(Row row, DiskBaseline.Sample disk, List<ServerResult> se
   public String label(Metric figure) {
     return switch (figure) {
       case RATE -> row.label() + rateUnit();
-      case START, IDLE_MEMORY, IDLE_CPU, IDLE_THREADS, LOADED_MEMORY, RECOVERY -> figure.label();
+      case FIRST_RATE, START, IDLE_MEMORY, IDLE_CPU, IDLE_THREADS, LOADED_MEMORY, RECOVERY ->
+          figure.label();
       default -> row.label() + ": " + figure.label();
     };
   }

@@ -9,6 +9,7 @@ import java.util.List;
  * @param machine the processors, operating system and JVM
  * @param data the file system that holds the data
  * @param servers the servers and their durability, with Holdfast first
+ * @param untilSteady whether {@code warmUp} applies only to the start, queue and overload workloads
  * @param rate the total request rate, or 0 for a closed loop
  */
 public record RunConditions(
@@ -16,6 +17,7 @@ public record RunConditions(
     String data,
     List<String> servers,
     Duration warmUp,
+    boolean untilSteady,
     Duration round,
     int rounds,
     int valueBytes,
@@ -37,8 +39,8 @@ public record RunConditions(
         + (rounds == 1 ? " round of " : " rounds of ")
         + seconds(round)
         + " after "
-        + seconds(warmUp)
-        + " of warm-up, values of "
+        + (untilSteady ? "warming up until steady" : seconds(warmUp) + " of warm-up")
+        + ", values of "
         + valueBytes
         + " bytes, "
         + (rate == 0

@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.HdrHistogram.Histogram;
 
 /**
  * One server's results for one row.
@@ -21,6 +22,9 @@ public record ServerResult(
     Durability durability,
     Map<Metric, Summary> figures,
     Optional<String> firstError) {
+
+  /** The fewest samples from which a p99 is reported. A p99.9 needs ten times as many. */
+  public static final int P99_SAMPLES = 5_000;
 
   /** Aggregates the results of several rounds. */
   public static ServerResult of(String server, Durability durability, List<RoundResult> rounds) {
@@ -37,11 +41,30 @@ public record ServerResult(
         figures.put(figure, new Summary(values));
       }
     }
+    poolPercentiles(rounds, figures);
     return new ServerResult(
         server,
         durability,
         figures,
         rounds.stream().flatMap(round -> round.firstError().stream()).findFirst());
+  }
+
+  /** One round has too few samples for a high percentile. */
+  private static void poolPercentiles(List<RoundResult> rounds, Map<Metric, Summary> figures) {
+    var all = new Histogram(3);
+    rounds.forEach(round -> round.latencies().ifPresent(all::add));
+    long samples = all.getTotalCount();
+    if (samples == 0) {
+      return;
+    }
+    figures.put(Metric.SAMPLES, new Summary(List.of((double) samples)));
+    figures.compute(Metric.P99, (p99, old) -> samples < P99_SAMPLES ? null : micros(all, 99));
+    figures.compute(
+        Metric.P999, (p999, old) -> samples < 10 * P99_SAMPLES ? null : micros(all, 99.9));
+  }
+
+  private static Summary micros(Histogram nanos, double percentile) {
+    return new Summary(List.of(nanos.getValueAtPercentile(percentile) / 1e3));
   }
 
   /** Returns a metric across all rounds, or empty if it was not measured. */

@@ -37,15 +37,16 @@ public final class TextReport implements Report {
       out.println(row.row().label());
     }
     for (Metric figure : row.headlines()) {
+      boolean cold = figure == Metric.FIRST_RATE;
       for (ServerResult server : row.servers()) {
         line(
             titled ? "  " + figure.label() : row.label(figure),
             server.server(),
             server.durability().label(),
             server.figure(figure).map(value -> Numbers.spread(value, figure)).orElse("-"),
-            median(server, Metric.P50),
-            median(server, Metric.P99),
-            titled && figure != Metric.RATE ? "" : usage(server),
+            cold ? "" : median(server, Metric.P50),
+            cold ? "" : median(server, Metric.P99),
+            cold || (titled && figure != Metric.RATE) ? "" : usage(server),
             row.ratio(figure, server).map(Numbers::spread).orElse(""));
       }
     }
@@ -62,10 +63,11 @@ public final class TextReport implements Report {
   private void remarks(ServerResult server) {
     if (server.figure(Metric.SWITCHES_PER_OPERATION).isPresent()) {
       out.println(
-          "  %s: %s µs of server CPU and %s context switches per operation"
+          "  %s: %s µs of server CPU, %s µs of client CPU and %s context switches per operation"
               .formatted(
                   server.server(),
                   median(server, Metric.CPU_PER_OPERATION),
+                  median(server, Metric.CLIENT_CPU_PER_OPERATION),
                   median(server, Metric.SWITCHES_PER_OPERATION)));
     }
     server

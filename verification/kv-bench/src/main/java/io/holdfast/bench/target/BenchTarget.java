@@ -16,7 +16,10 @@ public interface BenchTarget extends AutoCloseable {
   /** Returns the process ID of each node, or an empty list if unknown. */
   List<Long> pids();
 
-  /** Opens a new connection that is ready for use. */
+  /**
+   * Opens a new connection that is ready for use: to the leader, in a cluster that this process
+   * started.
+   */
   BenchClient connect() throws Exception;
 
   /** Returns whether {@link BenchClient#watch} is supported. */

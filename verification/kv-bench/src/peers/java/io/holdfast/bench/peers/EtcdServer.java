@@ -1,5 +1,6 @@
 package io.holdfast.bench.peers;
 
+import io.etcd.jetcd.Client;
 import io.holdfast.bench.process.FreePorts;
 import io.holdfast.bench.process.Network;
 import io.holdfast.bench.process.ProcessWorkspace;
@@ -7,17 +8,20 @@ import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
 import io.holdfast.bench.target.QueueClient;
 import io.holdfast.bench.target.ServerKind;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Starts etcd with its default durability: it syncs its log before acknowledging. */
 public final class EtcdServer implements ServerKind {
+  private static final int LEADER_ATTEMPTS = 300;
   private static final Executable PROGRAM = new Executable("etcd");
 
   @Override
@@ -71,9 +75,28 @@ public final class EtcdServer implements ServerKind {
         Executable.log(data.resolve("n0")),
         processes,
         true,
-        () -> new EtcdClient(clients),
+        () -> new EtcdClient(leader(clients)),
         Set.of(QueueClient.Kind.MUTEX),
-        queue -> new EtcdQueueClient(clients));
+        queue -> new EtcdQueueClient(leader(clients)));
+  }
+
+  /** Waits for a leader, since a new cluster accepts connections before it has one. */
+  private static String leader(String[] urls) throws Exception {
+    if (urls.length == 1) {
+      return urls[0];
+    }
+    try (Client client = Client.builder().endpoints(urls).build()) {
+      for (int attempt = 0; attempt < LEADER_ATTEMPTS; attempt++) {
+        for (String url : urls) {
+          var status = client.getMaintenanceClient().statusMember(url).get(30, TimeUnit.SECONDS);
+          if (status.getLeader() == status.getHeader().getMemberId()) {
+            return url;
+          }
+        }
+        Thread.sleep(100);
+      }
+    }
+    throw new IOException("etcd has no leader");
   }
 
   private static String url(int port) {

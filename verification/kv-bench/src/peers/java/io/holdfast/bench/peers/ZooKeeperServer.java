@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Starts ZooKeeper from its published jar, with its start script's heap size. It syncs its log
@@ -69,19 +68,16 @@ public final class ZooKeeperServer implements ServerKind {
       Executable.await(place, data.resolve("n" + i), ports.get(i - 1), processes.get(i - 1));
       awaitService(processes.get(i - 1), ports.get(i - 1));
     }
-    String clients =
-        ports.subList(0, nodes).stream()
-            .map(place.network()::route)
-            .collect(Collectors.joining(","));
+    List<Integer> clients = ports.subList(0, nodes);
     return new StartedPeer(
         this,
         place,
         Executable.log(data.resolve("n1")),
         processes,
         true,
-        () -> new ZooKeeperClient(clients),
+        () -> new ZooKeeperClient(place.network().route(leader(clients))),
         Set.of(QueueClient.Kind.values()),
-        queue -> new ZooKeeperQueueClient(queue, clients));
+        queue -> new ZooKeeperQueueClient(queue, place.network().route(leader(clients))));
   }
 
   /** A node listens on its own address in the list, and connects to the others. */
@@ -143,14 +139,26 @@ public final class ZooKeeperServer implements ServerKind {
     }
   }
 
+  private static int leader(List<Integer> ports) throws IOException {
+    for (int port : ports) {
+      if (ports.size() == 1 || status(port).contains("Mode: leader")) {
+        return port;
+      }
+    }
+    throw new IOException("ZooKeeper has no leader");
+  }
+
   private static boolean serves(int port) throws IOException {
+    return status(port).startsWith("Zookeeper version");
+  }
+
+  private static String status(int port) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(1_000);
       socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-      String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return answer.startsWith("Zookeeper version");
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     } catch (SocketException | SocketTimeoutException notYet) {
-      return false;
+      return "";
     }
   }
 }

@@ -32,6 +32,7 @@ class ReportTest {
           "ext4",
           List.of("holdfast (fsync)", "nats (no fsync)"),
           Duration.ofSeconds(3),
+          false,
           Duration.ofSeconds(2),
           2,
           128,

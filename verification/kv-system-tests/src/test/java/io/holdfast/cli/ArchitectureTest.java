@@ -57,7 +57,7 @@ class ArchitectureTest {
           "schedule", Set.of("election", "locks"),
           "shedlock", Set.of("locks"),
           "spring", Set.of("config", "election", "locks", "schedule"),
-          "node", Set.of("net.access", "net.http"),
+          "node", Set.of("net.access", "net.extension", "net.http"),
           "console",
               Set.of("config", "election", "locks", "net.access", "net.http", "node", "schedule"),
           "cli",

@@ -97,7 +97,7 @@ final class MonitoringProbe {
       locks.mutex("l").acquire(Client.TIMEOUT).release();
       leases.grant(Client.TIMEOUT);
       leases.group("g").join(Bytes.EMPTY);
-      elections.election("e");
+      elections.election("e").campaign(Bytes.EMPTY);
       StoredPartitions.ownAll(partitions, "p");
       StoredData.runOnce(jobs, "j", run -> {});
       config.ready(Client.TIMEOUT);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -71,9 +72,8 @@ class NotesAndReceiptsUpgradeIT {
       clients.add(release.start(FailingWorker.class, List.of(url), directory.resolve("worker")));
       String current = startAgent(Build.CURRENT, url);
       for (Object receipt : receipts) {
-        String request = current + "/v1/release/unknown?receipt=" + receipt;
-        assertEquals(true, post(request).get("released"), request);
-        assertEquals(false, post(request).get("released"), request);
+        assertEquals(true, release(current, receipt), receipt::toString);
+        assertEquals(false, release(current, receipt), receipt::toString);
       }
       Eventually.until(Client.TIMEOUT, "the note in status", () -> reportsTheFailure(url));
     }
@@ -100,6 +100,11 @@ class NotesAndReceiptsUpgradeIT {
 
   private static Optional<String> firstJson(Path log) throws Exception {
     return Files.readAllLines(log).stream().filter(line -> line.matches("\\{.*}")).findFirst();
+  }
+
+  /** Uses a new ID, because the agent repeats its answer for one that it knows. */
+  private Object release(String agent, Object receipt) throws Exception {
+    return post(agent + "/v1/release/" + UUID.randomUUID() + "?receipt=" + receipt).get("released");
   }
 
   private Map<String, Object> post(String url) throws Exception {

@@ -59,7 +59,9 @@ public class MoveAgainstCloseTest {
   }
 
   private Worker start(String id) {
-    var spec = new WorkerSpec(id, Duration.ZERO, Bytes.EMPTY, Set.of("p"), partition -> new Task());
+    var spec =
+        new WorkerSpec(
+            id, Duration.ZERO, Bytes.EMPTY, Set.of("p"), partition -> new Task(), List::of);
     Worker worker = client.newWorker(PartitionKeys.of("set"), spec);
     worker.start();
     return worker;

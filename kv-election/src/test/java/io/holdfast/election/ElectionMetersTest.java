@@ -103,6 +103,21 @@ class ElectionMetersTest {
     assertEquals(0, electionMeters());
   }
 
+  @Test
+  void shouldKeepTheMetersThatAnotherClientOfTheRegistryUses() {
+    var second = Elections.on(store, options("second").meters(registry));
+    get(get(election.campaignAsync(Bytes.EMPTY)).resignAsync());
+    var term = get(second.election("scheduler").campaignAsync(Bytes.EMPTY));
+
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(1, leading());
+    assertEquals(2, campaigns("elected"));
+
+    get(term.resignAsync());
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(0, electionMeters());
+  }
+
   private int electionMeters() {
     return Search.in(registry).tagKeys("election").meters().size();
   }

@@ -12,7 +12,6 @@ import io.holdfast.locks.LocksOptions;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Candidacies {
   private final LocksOptions options;
-  private final Set<CandidacyHandle> open = ConcurrentHashMap.newKeySet();
+  private final Set<TermLoop> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   public Candidacies(LocksOptions options) {
@@ -28,30 +27,46 @@ public final class Candidacies {
   }
 
   Candidacy start(MutexElection election, Bytes value, TermListener listener) {
-    return start(
-        election, value, new TermCallbacks(election.name(), listener, options.scheduler()), null);
+    return supervise(
+        election, value, new TermCallbacks(election.name(), listener, options.scheduler()));
   }
 
   Candidacy start(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
-    return start(election, value, new TermTask(task, policy, options), null);
+    var terms = new TermRuns((loop, term) -> new TaskRun(task, policy, options, loop, term));
+    return supervise(election, value, terms);
   }
 
   /** Starts one of many candidacies that share a mailbox and a timer, and have no meters. */
-  public CandidacyHandle start(
-      Locks locks, Role role, Bytes value, TermHandler terms, Supervisor shared) {
-    return start(new MutexElection(locks, role, ElectionListener.NONE, this), value, terms, shared);
+  public TermLoop start(Locks locks, Role role, Bytes value, TermHandler terms, Supervisor shared) {
+    var election = new MutexElection(locks, role, ElectionListener.NONE, this);
+    var loop = admit(new TermLoop(election, value, terms, options, shared, open::remove));
+    loop.begin();
+    return loop;
   }
 
-  private CandidacyHandle start(
-      MutexElection election, Bytes value, TermHandler terms, @Nullable Supervisor shared) {
-    var candidacy = new CandidacyHandle(election, value, terms, options, shared, open::remove);
+  /** Starts a candidacy that has a supervisor of its own. */
+  private Candidacy supervise(MutexElection election, Bytes value, TermHandler terms) {
+    var own = new Supervisor("the candidacy in " + election.role().place(), options.scheduler());
+    var loop = admit(new TermLoop(election, value, terms, options, own, this::closeSupervised));
+    own.start(loop);
+    loop.begin();
+    return new CandidacyHandle(loop, options);
+  }
+
+  private void closeSupervised(TermLoop candidacy) {
+    open.remove(candidacy);
+    candidacy.supervisor().close();
+  }
+
+  private TermLoop admit(TermLoop candidacy) {
     open.add(candidacy);
     if (closed) {
       open.remove(candidacy);
       throw new UnavailableException(
-          "cannot campaign in election '" + election.name() + "': the election client is closed");
+          "cannot campaign in election '"
+              + candidacy.role().lock()
+              + "': the election client is closed");
     }
-    candidacy.begin();
     return candidacy;
   }
 
@@ -62,6 +77,6 @@ public final class Candidacies {
   public CompletableFuture<Void> closeAsync() {
     closed = true;
     return CompletableFuture.allOf(
-        open.stream().map(CandidacyHandle::closeForCaller).toArray(CompletableFuture<?>[]::new));
+        open.stream().map(TermLoop::closeForCaller).toArray(CompletableFuture<?>[]::new));
   }
 }

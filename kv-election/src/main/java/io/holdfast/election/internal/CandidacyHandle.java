@@ -3,10 +3,8 @@ package io.holdfast.election.internal;
 import io.holdfast.election.Candidacy;
 import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Leadership;
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
-import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
@@ -16,48 +14,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The caller's handle to a {@link TermLoop}. */
-public final class CandidacyHandle implements Candidacy {
+final class CandidacyHandle implements Candidacy {
   private static final Logger log = LoggerFactory.getLogger(CandidacyHandle.class);
 
-  private final MutexElection election;
-  private final TermHandler terms;
+  private final TermLoop loop;
   private final Duration closeTimeout;
   private final CallerContext context;
-  private final TermLoop loop;
 
-  CandidacyHandle(
-      MutexElection election,
-      Bytes value,
-      TermHandler terms,
-      LocksOptions options,
-      @Nullable Supervisor shared,
-      Consumer<CandidacyHandle> whenClosed) {
-    this.election = election;
-    this.terms = terms;
-    this.context = CallerContext.of(options);
+  CandidacyHandle(TermLoop loop, LocksOptions options) {
+    this.loop = loop;
     this.closeTimeout = options.closeTimeout();
-    this.loop =
-        new TermLoop(election, value, terms, options, shared, () -> whenClosed.accept(this));
-  }
-
-  void begin() {
-    loop.begin();
-  }
-
-  /** Returns what a shared supervisor must check and recover. */
-  public Supervisor.Client supervised() {
-    return loop;
+    this.context = CallerContext.of(options);
   }
 
   @Override
   public String election() {
-    return election.name();
+    return loop.election.name();
   }
 
   @Override
@@ -84,7 +60,7 @@ public final class CandidacyHandle implements Candidacy {
   @Override
   public CompletableFuture<Boolean> resignToAsync(String candidate) {
     return context.around(
-        election
+        loop.election
             .waiting(candidate)
             .thenCompose(
                 next ->
@@ -115,7 +91,7 @@ public final class CandidacyHandle implements Candidacy {
   }
 
   private void checkMayWait(String method) {
-    if (terms.isWorker()) {
+    if (loop.terms.isWorker()) {
       throw new IllegalStateException(
           method
               + "() would deadlock when called by the leader's task or listener in election '"
@@ -136,16 +112,10 @@ public final class CandidacyHandle implements Candidacy {
     return context.around(loop.close());
   }
 
-  /** Starts closing, and returns what the calling thread can wait for: not its own work. */
-  CompletableFuture<Void> closeForCaller() {
-    var closed = closeAsync();
-    return terms.isWorker() ? CompletableFuture.completedFuture(null) : closed;
-  }
-
   @Override
   public void close() {
     try {
-      Closing.await(this::closeForCaller, closeTimeout);
+      Closing.await(loop::closeForCaller, closeTimeout);
     } catch (TimeoutException e) {
       log.warn("Closing the candidacy in election '{}' continues in the background", election());
     } catch (ExecutionException e) {

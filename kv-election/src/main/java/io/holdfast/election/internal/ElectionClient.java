@@ -31,7 +31,7 @@ public final class ElectionClient implements Elections {
     this.locks = locks;
     this.closeTimeout = options.closeTimeout();
     this.candidacies = new Candidacies(options);
-    this.events = options.meters().isEmpty() ? ElectionListener.NONE : UsedElections.of(options);
+    this.events = options.meters().isEmpty() ? ElectionListener.NONE : ElectionMeters.of(options);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.holdfast.election.internal;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.holdfast.election.CandidacyState;
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.kv.time.Clock;
@@ -13,14 +15,12 @@ import io.micrometer.core.instrument.Timer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of one election, whose name is their tag. Thread-safe. */
-final class ElectionMeters {
+/** The meters of the elections that have a campaign, a term or a candidacy. Thread-safe. */
+final class ElectionMeters implements ElectionListener {
   /** The tag value of each state. Closed candidacies are not counted. */
   private static final Map<Class<? extends CandidacyState>, String> STATE_TAGS =
       Map.of(
@@ -53,78 +53,105 @@ final class ElectionMeters {
     }
   }
 
-  final MeterSet meters;
+  /** The meters of one election. Its users are campaigns and the loops of candidacies. */
+  private static final class OfElection {
+    final Function<Outcome, Timer> campaigns;
+    final LossCounter lost;
+    final LongTaskTimer leading;
+    final AtomicLong epoch = new AtomicLong();
+
+    OfElection(MeterSet meters, Set<Object> users) {
+      campaigns =
+          MeterSet.each(
+              Outcome.values(),
+              tag ->
+                  meters.timer(
+                      "holdfast.election.campaign", "Duration of campaigns", "outcome", tag));
+      lost =
+          new LossCounter(
+              meters,
+              "holdfast.election.lost",
+              "Terms that ended by loss, not by resignation",
+              false);
+      leading = meters.longTaskTimer("holdfast.election.leading", "Active terms of this process");
+      meters.gauge(
+          "holdfast.election.epoch",
+          "Revision in the epoch of this process's newest term; 0: none yet",
+          epoch::get);
+      STATE_TAGS.forEach(
+          (type, tag) ->
+              meters.gauge(
+                  "holdfast.election.candidacies",
+                  "Candidacies of this process by state",
+                  () -> users.stream().filter(user -> isIn(type, user)).count(),
+                  "state",
+                  tag));
+    }
+
+    private static boolean isIn(Class<? extends CandidacyState> state, Object user) {
+      return user instanceof TermLoop candidacy && state.isInstance(candidacy.state());
+    }
+
+    void leads(MutexHandle leadership, Runnable afterwards) {
+      epoch.accumulateAndGet(leadership.token().revision(), Math::max);
+      var term = leading.start();
+      leadership.onState(
+          now -> {
+            if (now instanceof HoldState.Lost loss) {
+              lost.count(loss.reason());
+            }
+            if (now instanceof HoldState.Lost || now instanceof HoldState.Released) {
+              term.stop();
+              afterwards.run();
+            }
+          });
+    }
+  }
+
+  private final UsedMeters<Object, OfElection> used;
   private final Clock clock;
-  private final ListenerCall calls;
-  private final Function<Outcome, Timer> campaigns;
-  private final LossCounter lost;
-  private final LongTaskTimer leading;
-  private final AtomicLong epoch = new AtomicLong();
-  final Set<TermLoop> candidacies = ConcurrentHashMap.newKeySet();
 
-  ElectionMeters(LocksOptions options, String election) {
-    this.meters = new MeterSet(options.meters().orElseThrow(), "election", election);
+  private ElectionMeters(LocksOptions options) {
+    this.used = new UsedMeters<>(options, "election", OfElection::new);
     this.clock = options.scheduler().clock();
-    this.calls = new ListenerCall("election '" + election + "'", clock);
-    campaigns =
-        MeterSet.each(
-            Outcome.values(),
-            tag ->
-                meters.timer(
-                    "holdfast.election.campaign", "Duration of campaigns", "outcome", tag));
-    lost =
-        new LossCounter(
-            meters,
-            "holdfast.election.lost",
-            "Terms that ended by loss, not by resignation",
-            false);
-    leading = meters.longTaskTimer("holdfast.election.leading", "Active terms of this process");
-    meters.gauge(
-        "holdfast.election.epoch",
-        "Revision in the epoch of this process's newest term; 0: none yet",
-        epoch::get);
-    STATE_TAGS.forEach(this::countCandidacies);
   }
 
-  private void countCandidacies(Class<? extends CandidacyState> type, String tag) {
-    meters.gauge(
-        "holdfast.election.candidacies",
-        "Candidacies of this process by state",
-        () -> candidacies.stream().filter(each -> type.isInstance(each.state())).count(),
-        "state",
-        tag);
+  /** Creates the listener. The options must have a registry. */
+  static ElectionListener of(LocksOptions options) {
+    return new ElectionMeters(options);
   }
 
-  /** Records a campaign, and runs {@code afterwards} when it and its term have ended. */
-  ElectionListener.Campaign campaigning(Runnable afterwards) {
+  @Override
+  public Campaign campaigning(String election) {
     long began = clock.nanos();
+    var user = new Object();
+    OfElection meters = used.use(election, user);
+    Runnable release = () -> used.release(election, user);
+    var calls = new ListenerCall("election '" + election + "'", clock);
     return (leadership, error) -> {
+      Timer timer = meters.campaigns.apply(Outcome.of(leadership, error));
       // A failing registry must not cost a leadership that was already granted.
-      calls.tell("the end of a campaign", () -> ended(Outcome.of(leadership, error), began));
+      calls.tell("the end of a campaign", () -> timer.record(clock.nanos() - began, NANOSECONDS));
       if (leadership == null) {
-        afterwards.run();
+        release.run();
       } else {
-        calls.tell("its election", () -> leads(leadership, afterwards));
+        calls.tell("its election", () -> meters.leads(leadership, release));
       }
     };
   }
 
-  private void ended(Outcome ending, long began) {
-    campaigns.apply(ending).record(clock.nanos() - began, TimeUnit.NANOSECONDS);
+  @Override
+  public void candidacyStarted(TermLoop candidacy) {
+    used.use(candidacy.role().lock(), candidacy);
   }
 
-  private void leads(MutexHandle leadership, Runnable afterwards) {
-    epoch.accumulateAndGet(leadership.token().revision(), Math::max);
-    var term = leading.start();
-    leadership.onState(
-        now -> {
-          if (now instanceof HoldState.Lost loss) {
-            lost.count(loss.reason());
-          }
-          if (now instanceof HoldState.Lost || now instanceof HoldState.Released) {
-            term.stop();
-            afterwards.run();
-          }
-        });
+  @Override
+  public void candidacyClosed(TermLoop candidacy) {
+    used.release(candidacy.role().lock(), candidacy);
+  }
+
+  @Override
+  public void closed() {
+    used.close();
   }
 }

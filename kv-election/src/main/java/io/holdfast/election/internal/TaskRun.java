@@ -2,6 +2,7 @@ package io.holdfast.election.internal;
 
 import io.holdfast.election.LeaderTask;
 import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
 import io.holdfast.election.RunPolicy;
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.kv.time.DurationText;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Runs a leader task during one term, repeating it if the policy says so. No run starts after
  * revocation. The backoff needs no lock because runs are sequential.
  */
-final class TaskRun {
+final class TaskRun implements TermRuns.Run {
   private static final Logger log = LoggerFactory.getLogger(TaskRun.class);
 
   private final LeaderTask task;
@@ -50,7 +51,8 @@ final class TaskRun {
     this.backoff = new CampaignBackoff(options);
   }
 
-  void begin() {
+  @Override
+  public void begin() {
     backoff.begin();
     try {
       Offer.to(threads, loop.supervisor().guard(this::run));
@@ -104,8 +106,8 @@ final class TaskRun {
     }
   }
 
-  /** Interrupts the task, and runs {@code whenEnded} once it has stopped. */
-  void revoke(Runnable whenEnded) {
+  @Override
+  public void stop(Revocation reason, Runnable whenEnded) {
     afterwards = whenEnded;
     if (!execution.stop()) {
       whenEnded.run();
@@ -122,10 +124,11 @@ final class TaskRun {
   }
 
   private String description() {
-    return loop.role().task() + " in " + loop.role().place();
+    return "The leader's task in " + loop.role().place();
   }
 
-  boolean isWorker() {
+  @Override
+  public boolean isWorker() {
     return execution.isCurrentThread();
   }
 }

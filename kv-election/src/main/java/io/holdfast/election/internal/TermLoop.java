@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,12 +38,11 @@ public final class TermLoop implements Supervisor.Client {
     CLOSE
   }
 
-  private final MutexElection election;
+  final MutexElection election;
   private final Bytes value;
-  private final TermHandler terms;
-  private final Runnable whenClosed;
+  final TermHandler terms;
+  private final Consumer<TermLoop> whenClosed;
   private final Supervisor supervisor;
-  private final boolean ownsSupervisor;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
 
@@ -56,23 +56,19 @@ public final class TermLoop implements Supervisor.Client {
   private volatile CandidacyState state = new CandidacyState.Campaigning();
   private volatile @Nullable MutexLeadership term;
 
-  /** Creates a loop. The owner of a {@code shared} supervisor passes on its checks and errors. */
+  /** Creates a loop, to which the owner of the supervisor passes on its checks and errors. */
   TermLoop(
       MutexElection election,
       Bytes value,
       TermHandler terms,
       LocksOptions options,
-      @Nullable Supervisor shared,
-      Runnable whenClosed) {
+      Supervisor supervisor,
+      Consumer<TermLoop> whenClosed) {
     this.election = election;
     this.value = value;
     this.terms = terms;
     this.whenClosed = whenClosed;
-    this.ownsSupervisor = shared == null;
-    this.supervisor =
-        shared != null
-            ? shared
-            : new Supervisor("the candidacy in " + role().place(), options.scheduler());
+    this.supervisor = supervisor;
     this.scheduler = supervisor.scheduler();
     this.mailbox = supervisor.mailbox();
     this.backoff = new CampaignBackoff(options);
@@ -105,9 +101,6 @@ public final class TermLoop implements Supervisor.Client {
 
   void begin() {
     election.events().candidacyStarted(this);
-    if (ownsSupervisor) {
-      supervisor.start(this);
-    }
     mailbox.run(this::campaign);
   }
 
@@ -306,10 +299,7 @@ public final class TermLoop implements Supervisor.Client {
       case CLOSE -> {
         state = new CandidacyState.Closed();
         election.events().candidacyClosed(this);
-        whenClosed.run();
-        if (ownsSupervisor) {
-          supervisor.close();
-        }
+        whenClosed.accept(this);
       }
     }
     notifySettled();
@@ -357,8 +347,14 @@ public final class TermLoop implements Supervisor.Client {
   }
 
   /** See {@link Candidacy#closeAsync}. */
-  CompletableFuture<Void> close() {
+  public CompletableFuture<Void> close() {
     return target(Target.CLOSE, new Revocation.Closed());
+  }
+
+  /** Starts closing, and returns what the calling thread can wait for: not its own work. */
+  CompletableFuture<Void> closeForCaller() {
+    var closed = close();
+    return terms.isWorker() ? CompletableFuture.completedFuture(null) : closed;
   }
 
   /** See {@link Candidacy#resignAsync}. */

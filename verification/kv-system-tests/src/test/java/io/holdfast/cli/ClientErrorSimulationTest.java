@@ -203,7 +203,12 @@ class ClientErrorSimulationTest {
         };
     var spec =
         new WorkerSpec(
-            id, Duration.ZERO, Bytes.EMPTY, Set.of("a", "b", "c", "d"), partition -> idle);
+            id,
+            Duration.ZERO,
+            Bytes.EMPTY,
+            Set.of("a", "b", "c", "d"),
+            partition -> idle,
+            List::of);
     Worker worker =
         new PartitionClient(store, options, () -> {}).newWorker(PartitionKeys.of("set"), spec);
     worker.start();

@@ -139,7 +139,12 @@ class PartitionScaleIT {
     var member = new Member(name, store, client, new AtomicInteger());
     var spec =
         new WorkerSpec(
-            name, restartDelay, Bytes.EMPTY, names, partition -> new Task(member, partition));
+            name,
+            restartDelay,
+            Bytes.EMPTY,
+            names,
+            partition -> new Task(member, partition),
+            List::of);
     client.newWorker(PartitionKeys.of("tenants"), spec).start();
     members.add(member);
   }

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /** Passes the terms of one partition to its work, and records whether it is owned. Thread-safe. */
 final class Ownership implements TermHandler {
   private final TermHandler work;
+  private final String set;
   private final WorkerListener events;
   private volatile @Nullable Leadership term;
 
-  Ownership(TermHandler work, WorkerListener events) {
+  Ownership(TermHandler work, String set, WorkerListener events) {
     this.work = work;
+    this.set = set;
     this.events = events;
   }
 
@@ -27,8 +29,8 @@ final class Ownership implements TermHandler {
   public void elected(TermLoop loop, Leadership begun) {
     term = begun;
     work.elected(loop, begun);
-    events.acquired();
-    begun.onLost(events::lost);
+    events.acquired(set);
+    begun.onLost(reason -> events.lost(set, reason));
   }
 
   @Override

@@ -4,9 +4,9 @@ import io.holdfast.election.PartitionSet;
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.Candidacies;
-import io.holdfast.election.internal.CandidacyHandle;
 import io.holdfast.election.internal.Role;
 import io.holdfast.election.internal.TermHandler;
+import io.holdfast.election.internal.TermLoop;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
@@ -52,7 +52,7 @@ public final class PartitionClient implements Partitions {
   private final Leases leases;
   private final Candidacies candidacies;
   private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
-  private final Map<String, WorkerListener> listeners = new ConcurrentHashMap<>();
+  final WorkerListener events;
   private volatile boolean closed;
   private volatile boolean draining;
   private volatile boolean ended;
@@ -70,6 +70,7 @@ public final class PartitionClient implements Partitions {
     this.locks = Locks.on(store, this.options.purpose(Purpose.PARTITION.id()));
     this.leases = Leases.on(store, this.options);
     this.candidacies = new Candidacies(this.options);
+    this.events = options.meters().isEmpty() ? WorkerListener.NONE : PartitionMeters.of(options);
   }
 
   LocksOptions options() {
@@ -105,18 +106,12 @@ public final class PartitionClient implements Partitions {
             leases.group(Notes.GROUP),
             () -> openBucket(keys),
             supervisor);
-    return new Worker(this, context, spec, events(keys));
+    return new Worker(this, context, spec);
   }
 
   /** Reading a lock first creates the bucket with the settings that locks need. */
   private CompletableFuture<Bucket> openBucket(PartitionKeys keys) {
     return locks.holderAsync(keys.set()).thenCompose(holder -> store.bucketAsync(options.bucket()));
-  }
-
-  WorkerListener events(PartitionKeys keys) {
-    return listeners.computeIfAbsent(
-        keys.set(),
-        set -> options.meters().isEmpty() ? WorkerListener.NONE : PartitionMeters.of(options, set));
   }
 
   void register(Worker worker) {
@@ -125,13 +120,15 @@ public final class PartitionClient implements Partitions {
       var unused = worker.closeAsync();
       throw new UnavailableException("cannot start a worker: the partition client is closed");
     }
+    events.started(worker);
   }
 
   void unregister(Worker worker) {
+    events.closed(worker);
     workers.remove(worker);
   }
 
-  CandidacyHandle campaign(Role role, Bytes value, TermHandler terms, Supervisor supervisor) {
+  TermLoop campaign(Role role, Bytes value, TermHandler terms, Supervisor supervisor) {
     return candidacies.start(locks, role, value, terms, supervisor);
   }
 
@@ -207,7 +204,7 @@ public final class PartitionClient implements Partitions {
 
   private void ended() {
     ended = true;
-    listeners.values().forEach(WorkerListener::close);
+    events.close();
     afterClose.run();
   }
 }

@@ -1,73 +1,71 @@
 package io.holdfast.election.internal.partition;
 
+import io.holdfast.election.internal.UsedMeters;
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.LossReason;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToIntFunction;
 
-/** The meters of one set in this process. Partitions are too many to be tags. Thread-safe. */
+/** The meters of the sets that have a worker. Partitions are too many to be tags. Thread-safe. */
 final class PartitionMeters implements WorkerListener {
-  private final MeterSet meters;
-  private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
-  private final Counter acquired;
-  private final Counter lost;
-  private final Counter failures;
+  private record OfSet(Counter acquired, Counter lost, Counter failures) {}
 
-  private PartitionMeters(MeterRegistry registry, String set) {
-    meters = new MeterSet(registry, "set", set);
-    gauge("holdfast.partitions.assigned", "Partitions assigned to this process", Worker::assigned);
-    gauge(
+  private final UsedMeters<Worker, OfSet> used;
+
+  private PartitionMeters(LocksOptions options) {
+    this.used = new UsedMeters<>(options, "set", PartitionMeters::register);
+  }
+
+  /** Creates the listener. The options must have a registry. */
+  static WorkerListener of(LocksOptions options) {
+    return new PartitionMeters(options);
+  }
+
+  private static OfSet register(MeterSet meters, Set<Worker> workers) {
+    meters.gauge(
+        "holdfast.partitions.assigned",
+        "Partitions assigned to this process",
+        () -> workers.stream().mapToInt(Worker::assigned).sum());
+    meters.gauge(
         "holdfast.partitions.owned",
         "Partitions that this process owns",
-        worker -> worker.owned().size());
-    acquired = meters.counter("holdfast.partitions.acquired", "Ownerships that began");
-    lost =
-        meters.counter("holdfast.partitions.lost", "Ownerships that ended by loss, not by a move");
-    failures = meters.counter("holdfast.partitions.failures", "Tasks that threw an exception");
-  }
-
-  /** Registers the meters of a set. The options must have a registry. */
-  static WorkerListener of(LocksOptions options, String set) {
-    return new PartitionMeters(options.meters().orElseThrow(), set);
-  }
-
-  private void gauge(String name, String description, ToIntFunction<Worker> value) {
-    meters.gauge(name, description, () -> workers.stream().mapToInt(value).sum());
+        () -> workers.stream().mapToInt(worker -> worker.owned().size()).sum());
+    return new OfSet(
+        meters.counter("holdfast.partitions.acquired", "Ownerships that began"),
+        meters.counter("holdfast.partitions.lost", "Ownerships that ended by loss, not by a move"),
+        meters.counter("holdfast.partitions.failures", "Tasks that threw an exception"));
   }
 
   @Override
   public void started(Worker worker) {
-    workers.add(worker);
+    used.use(worker.set(), worker);
   }
 
   @Override
   public void closed(Worker worker) {
-    workers.remove(worker);
+    used.release(worker.set(), worker);
   }
 
   @Override
-  public void acquired() {
-    acquired.increment();
+  public void acquired(String set) {
+    used.find(set).map(OfSet::acquired).ifPresent(Counter::increment);
   }
 
   @Override
-  public void lost(LossReason reason) {
+  public void lost(String set, LossReason reason) {
     if (!(reason instanceof LossReason.Closed)) {
-      lost.increment();
+      used.find(set).map(OfSet::lost).ifPresent(Counter::increment);
     }
   }
 
   @Override
-  public void taskFailed() {
-    failures.increment();
+  public void taskFailed(String set) {
+    used.find(set).map(OfSet::failures).ifPresent(Counter::increment);
   }
 
   @Override
   public void close() {
-    meters.removeGauges();
+    used.close();
   }
 }

@@ -1,10 +1,12 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
 import io.holdfast.election.StoppableTask;
 import io.holdfast.election.internal.CampaignBackoff;
 import io.holdfast.election.internal.MutexLeadership;
 import io.holdfast.election.internal.PartitionHold;
+import io.holdfast.election.internal.TermRuns;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.kv.internal.Supervisor;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Calls the task of one partition during one term. No call starts after {@link #stop}. Thread-safe;
  * the backoff needs no lock because calls are sequential.
  */
-final class PartitionRun implements StoppableTask.Stop {
+final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
   private static final Logger log = LoggerFactory.getLogger(PartitionRun.class);
 
   private final Tasks tasks;
@@ -76,7 +78,13 @@ final class PartitionRun implements StoppableTask.Stop {
     return scheduler.clock().nanos();
   }
 
-  void submit() {
+  @Override
+  public void begin() {
+    tasks.runs.put(partition, this);
+    submit();
+  }
+
+  private void submit() {
     tasks.pool.submit(call, hasFailed());
   }
 
@@ -100,7 +108,7 @@ final class PartitionRun implements StoppableTask.Stop {
     Runnable whenStopped = exit();
     if (whenStopped != null) {
       logWhileStopping(failure);
-      whenStopped.run();
+      stopped(whenStopped);
     } else if (failure != null) {
       failed(failure);
       callAfter(backoff.end());
@@ -145,7 +153,7 @@ final class PartitionRun implements StoppableTask.Stop {
       logWhileStopping(failure);
       return;
     }
-    tasks.events.taskFailed();
+    tasks.client.events.taskFailed(tasks.set);
     log.error("The task of '{}' failed in epoch {}", hold.name(), term.epoch(), failure);
     tasks.outcomes.failed(failure);
     count(failure.toString());
@@ -212,18 +220,15 @@ final class PartitionRun implements StoppableTask.Stop {
     }
   }
 
-  /**
-   * Stops the task, and runs {@code whenStopped} once it has returned.
-   *
-   * @param planned whether the hold is still valid, so that the current call may finish
-   */
-  void stop(boolean planned, Runnable whenStopped) {
+  @Override
+  public void stop(Revocation reason, Runnable whenStopped) {
     tasks.pool.withdraw(call);
     synchronized (this) {
       afterwards = whenStopped;
       timer.cancel();
       if (running) {
-        if (planned && !form.needsInterrupt()) {
+        if (reason instanceof Revocation.Closed && !form.needsInterrupt()) {
+          // The hold is still valid, so the current call may finish.
           timer = scheduler.schedule(form.grace(), this::interrupt);
         } else {
           execution.stop();
@@ -231,6 +236,11 @@ final class PartitionRun implements StoppableTask.Stop {
         return;
       }
     }
+    stopped(whenStopped);
+  }
+
+  private void stopped(Runnable whenStopped) {
+    tasks.runs.remove(partition, this);
     whenStopped.run();
   }
 
@@ -265,7 +275,8 @@ final class PartitionRun implements StoppableTask.Stop {
     return !term.isLeader();
   }
 
-  boolean isWorker() {
+  @Override
+  public boolean isWorker() {
     return execution.isCurrentThread();
   }
 }

@@ -107,7 +107,7 @@ record TaskSet(
 
   private PartitionWorker start(TaskForm form, int poolSize) {
     String id = member == null ? client.newId() : member;
-    var tasks = new Tasks(form, poolSize, client, client.events(keys));
+    var tasks = new Tasks(form, poolSize, client, keys.set());
     var spec =
         new WorkerSpec(id, restartDelay, Bytes.utf8(id), partitions, tasks::work, tasks::notes);
     Worker worker = client.newWorker(keys, spec);

@@ -1,29 +1,28 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.election.Leadership;
-import io.holdfast.election.Revocation;
 import io.holdfast.election.internal.TermHandler;
-import io.holdfast.election.internal.TermLoop;
+import io.holdfast.election.internal.TermRuns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** Runs an application's task for each partition of one worker. Thread-safe. */
 final class Tasks {
   final TaskForm form;
   final CallPool pool;
   final PartitionClient client;
-  final WorkerListener events;
+  final String set;
   final Outcomes outcomes;
-  private final Map<String, PartitionRun> runs = new ConcurrentHashMap<>();
 
-  Tasks(TaskForm form, int maxCalls, PartitionClient client, WorkerListener events) {
+  /** The run of each partition, from its beginning until its task has stopped. */
+  final Map<String, PartitionRun> runs = new ConcurrentHashMap<>();
+
+  Tasks(TaskForm form, int maxCalls, PartitionClient client, String set) {
     this.form = form;
     this.pool = new CallPool(client.options().scheduler(), maxCalls);
     this.client = client;
-    this.events = events;
+    this.set = set;
     this.outcomes = new Outcomes(client.options());
   }
 
@@ -36,37 +35,6 @@ final class Tasks {
   }
 
   TermHandler work(String partition) {
-    return new TermHandler() {
-      private volatile @Nullable PartitionRun run;
-
-      @Override
-      public void elected(TermLoop loop, Leadership term) {
-        var begun = new PartitionRun(Tasks.this, partition, term, loop.supervisor());
-        run = begun;
-        runs.put(partition, begun);
-        begun.submit();
-      }
-
-      @Override
-      public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
-        PartitionRun ending = run;
-        if (ending == null) {
-          afterwards.run();
-        } else {
-          ending.stop(
-              reason instanceof Revocation.Closed,
-              () -> {
-                runs.remove(partition, ending);
-                afterwards.run();
-              });
-        }
-      }
-
-      @Override
-      public boolean isWorker() {
-        PartitionRun present = run;
-        return present != null && present.isWorker();
-      }
-    };
+    return new TermRuns((loop, term) -> new PartitionRun(this, partition, term, loop.supervisor()));
   }
 }

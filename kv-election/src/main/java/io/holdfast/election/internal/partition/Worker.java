@@ -3,7 +3,6 @@ package io.holdfast.election.internal.partition;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Revocation;
-import io.holdfast.election.internal.CandidacyHandle;
 import io.holdfast.election.internal.Role;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
@@ -11,6 +10,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Instant;
@@ -25,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -45,13 +44,13 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private static final class Claim {
     final Ownership ownership;
-    final CandidacyHandle candidacy;
+    final TermLoop candidacy;
     @Nullable CompletableFuture<Void> released;
 
     /** How often no successor was found since the partition left the share. */
     int misses;
 
-    Claim(Ownership ownership, CandidacyHandle candidacy) {
+    Claim(Ownership ownership, TermLoop candidacy) {
       this.ownership = ownership;
       this.candidacy = candidacy;
     }
@@ -60,14 +59,13 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final PartitionClient client;
   private final WorkerContext context;
   private final WorkerSpec spec;
-  private final WorkerListener events;
   private final KnownPartitions known;
   private final Membership<Set<String>> membership;
   private final PlanWatch share;
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
   private final AtomicBoolean queued = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private @Nullable CandidacyHandle planning;
+  private @Nullable TermLoop planning;
   private @Nullable Planner planner;
   private @Nullable CompletableFuture<?> left;
   private @Nullable Membership<Notes> noting;
@@ -85,11 +83,10 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private volatile boolean suspended;
   private volatile boolean closing;
 
-  Worker(PartitionClient client, WorkerContext context, WorkerSpec spec, WorkerListener events) {
+  Worker(PartitionClient client, WorkerContext context, WorkerSpec spec) {
     this.client = client;
     this.context = context;
     this.spec = spec;
-    this.events = events;
     this.known = new KnownPartitions(context.keys(), spec.partitions());
     Instant started = context.options().scheduler().clock().wallTime();
     this.membership =
@@ -107,7 +104,6 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   /** Starts the worker. Call once. */
   public void start() {
     client.register(this);
-    events.started(this);
     context.supervisor().start(this);
     changed();
   }
@@ -165,7 +161,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   private void claim(String partition) {
-    var ownership = new Ownership(spec.work().apply(partition), events);
+    var ownership = new Ownership(spec.work().apply(partition), set(), client.events);
     var candidacy =
         client.campaign(
             Role.owner(context.keys().lock(partition)),
@@ -199,7 +195,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void release(Claim claim) {
     if (claim.released == null) {
-      claim.released = claim.candidacy.closeAsync();
+      claim.released = claim.candidacy.close();
       context.when(claim.released, this::changed);
     }
   }
@@ -280,8 +276,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       var reserved = share.reserve(id());
       share.close();
       assigned = Set.of();
-      var resigned =
-          planning == null ? CompletableFuture.completedFuture(null) : planning.closeAsync();
+      var resigned = planning == null ? CompletableFuture.completedFuture(null) : planning.close();
       left = CompletableFuture.allOf(reserved, resigned, membership.leave());
       context.when(left, this::changed);
     }
@@ -293,18 +288,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     }
     if (left.isDone() && claims.isEmpty()) {
       context.supervisor().close();
-      events.closed(this);
       client.unregister(this);
-      completeClose();
-    }
-  }
-
-  /** Completes on another thread if there still is one, because dependent stages may block. */
-  private void completeClose() {
-    try {
-      context.options().scheduler().execute(() -> closed.complete(null));
-    } catch (RejectedExecutionException clientClosed) {
-      closed.complete(null);
+      // On another thread if there still is one, because dependent stages may block.
+      new Mailbox(context.options().scheduler()).execute(() -> closed.complete(null));
     }
   }
 
@@ -328,9 +314,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   private void forEachCandidacy(Consumer<Supervisor.Client> action) {
-    claims.values().forEach(claim -> action.accept(claim.candidacy.supervised()));
+    claims.values().forEach(claim -> action.accept(claim.candidacy));
     if (planning != null) {
-      action.accept(planning.supervised());
+      action.accept(planning);
     }
   }
 

@@ -2,7 +2,7 @@ package io.holdfast.election.internal.partition;
 
 import io.holdfast.locks.LossReason;
 
-/** Receives the events of one set for metrics. Must be thread-safe and must not block or throw. */
+/** Receives workers' events for metrics. Must be thread-safe and must not block or throw. */
 interface WorkerListener {
   /** Ignores all events. */
   WorkerListener NONE = new WorkerListener() {};
@@ -11,11 +11,11 @@ interface WorkerListener {
 
   default void closed(Worker worker) {}
 
-  default void acquired() {}
+  default void acquired(String set) {}
 
-  default void lost(LossReason reason) {}
+  default void lost(String set, LossReason reason) {}
 
-  default void taskFailed() {}
+  default void taskFailed(String set) {}
 
   /** Called when the client closes. */
   default void close() {}

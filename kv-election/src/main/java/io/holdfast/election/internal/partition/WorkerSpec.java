@@ -22,14 +22,4 @@ public record WorkerSpec(
     Bytes plannerValue,
     Set<String> partitions,
     Function<String, TermHandler> work,
-    Supplier<List<Notes.Note>> notes) {
-  /** Defines a worker whose work reports its own trouble. */
-  public WorkerSpec(
-      String id,
-      Duration restartDelay,
-      Bytes plannerValue,
-      Set<String> partitions,
-      Function<String, TermHandler> work) {
-    this(id, restartDelay, plannerValue, partitions, work, List::of);
-  }
-}
+    Supplier<List<Notes.Note>> notes) {}

@@ -13,6 +13,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -417,6 +418,21 @@ class RebalanceTest {
 
     assertEquals(List.of(500, 500, 500), shares());
     assertEquals(few, commands.get(), few / 5.0);
+  }
+
+  @Test
+  void shouldRemoveTheMetersOfASetSomeTimeAfterItsLastWorker() {
+    startThree(Duration.ZERO);
+    pass(Duration.ofMinutes(6));
+    assertEquals(5, Search.in(meters).tag("set", SET).meters().size());
+
+    for (VirtualWorker each : workers) {
+      var unused = each.worker.closeAsync();
+    }
+    pass(Duration.ofMinutes(1));
+    assertEquals(5, Search.in(meters).tag("set", SET).meters().size(), "can still be scraped");
+    pass(Duration.ofMinutes(5));
+    assertEquals(0, Search.in(meters).tag("set", SET).meters().size());
   }
 
   @Test

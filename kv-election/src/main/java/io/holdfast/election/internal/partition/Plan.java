@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -37,6 +38,16 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     return reserved;
   }
 
+  /** Returns the share of a member that has left, unless it is reserved. */
+  Optional<PartitionList> abandoned() {
+    var reserved = reserved();
+    return shares.entrySet().stream()
+        .filter(
+            share -> !members.containsKey(share.getKey()) && !reserved.containsKey(share.getKey()))
+        .map(Map.Entry::getValue)
+        .max(Comparator.comparing(PartitionList::started));
+  }
+
   /** Returns when the first reservation ends. */
   Optional<Instant> nextExpiry() {
     return reserved().values().stream()
@@ -49,11 +60,7 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
    * partitions yet. The partitions of a member that has left do not wait, unless all are new.
    */
   boolean mayWait() {
-    var reserved = reserved();
-    boolean left =
-        shares.keySet().stream()
-            .anyMatch(id -> !members.containsKey(id) && !reserved.containsKey(id));
-    if (left) {
+    if (abandoned().isPresent()) {
       return members.keySet().stream().noneMatch(shares::containsKey);
     }
     var known = members.values().stream().map(PartitionList::partitions).toList();
@@ -72,9 +79,12 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
    * Returns even shares of all partitions that are not reserved, and the reserved shares.
    *
    * @param kept the partitions that each member still runs outside its share
-   * @param out the members that get only what no other member lists
+   * @param sitOuts the verdicts on the members
+   * @param departed the share of the last member that has left, whose restart a new member may be
    */
-  Map<String, PartitionList> balanced(String set, Map<String, Set<String>> kept, Set<String> out) {
+  Map<String, PartitionList> balanced(
+      String set, Map<String, Set<String>> kept, SitOuts sitOuts, PartitionList departed) {
+    Set<String> out = sitOuts.out();
     var next = reserved();
     var partitions = listedBy(id -> true);
     next.values().forEach(share -> share.partitions().forEach(partitions::remove));
@@ -87,17 +97,17 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
             known = known.stream().filter(not(covered::contains)).collect(toSet());
           }
           var running = kept.getOrDefault(id, Set.of());
-          candidates.put(id, new Assignment.Member(known, shareOf(id).partitions(), running));
+          var current = new HashSet<>(shares.getOrDefault(id, PartitionList.EMPTY).partitions());
+          current.removeAll(sitOuts.returning());
+          candidates.put(id, new Assignment.Member(known, current, running));
         });
     var assigned = Assignment.of(set, partitions, candidates);
     members.forEach(
-        (id, member) ->
-            next.put(id, member.share(assigned.getOrDefault(id, Set.of()), shareOf(id))));
+        (id, member) -> {
+          PartitionList previous = shares.getOrDefault(id, departed);
+          next.put(id, member.share(assigned.getOrDefault(id, Set.of()), previous));
+        });
     return next;
-  }
-
-  private PartitionList shareOf(String member) {
-    return shares.getOrDefault(member, PartitionList.EMPTY);
   }
 
   private Set<String> listedBy(Predicate<String> chosen) {

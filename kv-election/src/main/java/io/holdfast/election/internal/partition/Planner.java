@@ -56,6 +56,9 @@ final class Planner {
   private long firstChangeNanos;
   private long lastChangeNanos;
 
+  /** The last abandoned share. A worker without a stable name returns under another ID. */
+  private PartitionList departed = PartitionList.EMPTY;
+
   Planner(WorkerContext context, Leadership term) {
     this.context = context;
     this.term = term;
@@ -173,8 +176,7 @@ final class Planner {
     Set<String> before = sitOuts.out();
     var verdicts =
         sitOuts.judge(
-            trouble,
-            id -> !view.shares().getOrDefault(id, PartitionList.EMPTY).partitions().isEmpty());
+            trouble, id -> view.shares().getOrDefault(id, PartitionList.EMPTY).partitions());
     if (!sitOuts.out().equals(before)) {
       changed();
     }
@@ -202,6 +204,7 @@ final class Planner {
       return;
     }
     var now = new Plan(view.shares(), members, context.options().scheduler().clock().wallTime());
+    departed = now.abandoned().orElse(departed);
     Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
     timer.cancel();
     if (wait.isZero()) {
@@ -228,7 +231,7 @@ final class Planner {
             worker.of(Notes.Kind.KEPT).map(Notes.Note::partition).collect(toSet()));
       }
       var among = new Plan(view.shares(), admitted, now.now());
-      write(view, among.balanced(context.keys().set(), kept, sitOuts.out()));
+      write(view, among.balanced(context.keys().set(), kept, sitOuts, departed));
     } else {
       timer = context.after(wait, this::changed);
       write(view, now.unchanged());

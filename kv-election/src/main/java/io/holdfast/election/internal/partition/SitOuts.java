@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +36,9 @@ final class SitOuts {
     int pauses;
     long pausedUntil = joined;
     String reason = "";
+
+    /** The share on which it failed last. */
+    Set<String> failedOn = Set.of();
 
     Member(String label, PartitionList life) {
       this.label = label;
@@ -75,6 +78,7 @@ final class SitOuts {
   private final long recentNanos;
 
   private Set<String> out = Set.of();
+  private Set<String> returning = Set.of();
 
   SitOuts(LocksOptions options) {
     this.options = options;
@@ -107,25 +111,30 @@ final class SitOuts {
   }
 
   /** Judges all members, and returns a note on each that sits out or is being tried again. */
-  List<Notes.Note> judge(Map<String, Notes.Note> trouble, Predicate<String> hasShare) {
+  List<Notes.Note> judge(Map<String, Notes.Note> trouble, Function<String, Set<String>> shares) {
     Set<String> working =
         members.entrySet().stream()
             .filter(member -> member.getValue().writesNotes())
             .map(Map.Entry::getKey)
-            .filter(id -> hasShare.test(id) && !trouble.containsKey(id))
+            .filter(id -> !shares.apply(id).isEmpty() && !trouble.containsKey(id))
             .collect(Collectors.toSet());
     var notes = new ArrayList<Notes.Note>();
     out = new HashSet<>();
+    returning = new HashSet<>();
     members.forEach(
         (id, member) -> {
           member.observe(trouble.get(id), !working.isEmpty());
+          Set<String> share = shares.apply(id);
           boolean crashes = crashLoops.sitsOut(id, member.life);
           if (crashes || member.isPaused()) {
             out.add(id);
+            member.failedOn = share.isEmpty() ? member.failedOn : share;
           } else if (working.contains(id)) {
             member.pauses = 0;
+          } else if (member.pauses > 0 && share.isEmpty()) {
+            returning.addAll(member.failedOn);
           }
-          if (out.contains(id) || (member.pauses > 0 && hasShare.test(id))) {
+          if (out.contains(id) || (member.pauses > 0 && !share.isEmpty())) {
             String reason = crashes ? "it started after repeated crashes" : member.reason;
             String detail = "%s (%s) sits out: %s".formatted(id, member.label, reason);
             notes.add(new Notes.Note(Notes.Kind.SITTING_OUT, "", detail));
@@ -141,5 +150,13 @@ final class SitOuts {
   /** Returns the members that sat out when they were last judged. */
   Set<String> out() {
     return out;
+  }
+
+  /**
+   * Returns the former shares of the members whose pause has just ended. A member that got other
+   * partitions instead could leave the broken ones alone on the next worker, again and again.
+   */
+  Set<String> returning() {
+    return returning;
   }
 }

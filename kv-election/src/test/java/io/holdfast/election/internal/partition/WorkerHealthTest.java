@@ -231,6 +231,26 @@ class WorkerHealthTest {
     assertEquals(Map.of("t3", Cause.FAILING), troubles());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"t0", "t1", "t2"})
+  void shouldNotMoveHealthyPartitionsBecauseAWorkerHasOnlyABrokenOne(String broken) {
+    var healthyTerms = new HashSet<FencingToken>();
+    for (int i = 0; i < 3; i++) {
+      set()
+          .repeat(
+              (tenant, hold) -> {
+                failIf(tenant.equals(broken));
+                healthyTerms.add(hold.token());
+                return false;
+              })
+          .update(TENANTS.subList(0, 3));
+    }
+
+    pass(ofMinutes(6));
+
+    assertEquals(2, healthyTerms.size());
+  }
+
   @Test
   void shouldFindTheHealthyWorkerAmongManyBrokenOnes() {
     var healthy = start(false, tenant -> false);
@@ -410,8 +430,34 @@ class WorkerHealthTest {
 
     for (int restart = 0; restart < 5; restart++) {
       assertEquals(List.of(6), shares(start(1, false)));
+      assertEquals(Map.of(), troubles());
+      assertEquals(restart < 3 ? 0 : 1, report().troubledWorkers().size());
+      get(client.drainAsync(ofSeconds(5)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void shouldReportAnUnnamedWorkerThatKeepsRestartingUntilItStays(int others) {
+    start(others, false);
+    for (int restart = 0; restart < 3; restart++) {
+      start(1, false);
       assertNoProblem();
       get(client.drainAsync(ofSeconds(5)));
+    }
+
+    assertReported(start(1, false).get(0), "keeps restarting");
+    pass(ofMinutes(2));
+    assertNoProblem();
+  }
+
+  @Test
+  void shouldNotTakeARollingDeploymentOrItsRollbackForRestarts() {
+    var workers = start(5, false);
+    for (int replaced = 0; replaced < 10; replaced++) {
+      get(workers.remove(0).closeAsync());
+      workers.addAll(start(1, false));
+      assertNoProblem();
     }
   }
 

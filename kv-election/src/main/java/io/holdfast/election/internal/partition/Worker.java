@@ -1,5 +1,7 @@
 package io.holdfast.election.internal.partition;
 
+import static java.time.temporal.ChronoUnit.MILLIS;
+
 import io.holdfast.election.Leadership;
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Revocation;
@@ -60,6 +62,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final WorkerContext context;
   private final WorkerSpec spec;
   private final KnownPartitions known;
+  private final PartitionList life;
   private final Membership<Set<String>> membership;
   private final PlanWatch share;
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
@@ -88,7 +91,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     this.context = context;
     this.spec = spec;
     this.known = new KnownPartitions(context.keys(), spec.partitions());
-    Instant started = context.options().scheduler().clock().wallTime();
+    // Truncated as in the store, to compare equal with what is read from there.
+    Instant started = context.options().scheduler().clock().wallTime().truncatedTo(MILLIS);
+    this.life = new PartitionList(Set.of(), spec.restartDelay(), null, started, 0);
     this.membership =
         new Membership<>(
             context,
@@ -96,7 +101,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
             spec.id(),
             "join the workers",
             known::snapshot,
-            names -> new PartitionList(names, spec.restartDelay(), null, started, 0).write());
+            names -> life.with(names, null).write());
     this.notes = new Notes(context.keys().set(), spec.id(), List.of());
     this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
@@ -273,7 +278,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void leave() {
     if (left == null) {
-      var reserved = share.reserve(id());
+      var reserved = share.reserve(id(), life);
       share.close();
       assigned = Set.of();
       var resigned = planning == null ? CompletableFuture.completedFuture(null) : planning.close();

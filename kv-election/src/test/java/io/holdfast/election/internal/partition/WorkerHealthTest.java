@@ -425,6 +425,25 @@ class WorkerHealthTest {
   }
 
   @Test
+  void shouldCountLivesThatEndBeforeAPlannerHasSeenThem() {
+    start(1, false);
+    var planner = process;
+    var set = set().as("pod", ofSeconds(30));
+    var worker = repeat(set, tenant -> false);
+    pass(ofSeconds(10));
+
+    planner.scheduler().kill();
+    for (int restart = 0; restart < 3; restart++) {
+      get(worker.closeAsync());
+      worker = repeat(set, tenant -> false);
+      pass(ofSeconds(1));
+    }
+    pass(ofSeconds(20));
+
+    assertReported(worker, "3 times in a row");
+  }
+
+  @Test
   void shouldGiveAWorkerItsShareAfterEachCleanRestart() {
     start(1, false);
 

@@ -15,7 +15,7 @@ public enum Metric {
   /** The latencies of all rounds, from which {@link #P99} and {@link #P999} are taken. */
   SAMPLES("samples", "", Better.MORE),
   /** The puts per second of one caller in the first five seconds of a new server. */
-  FIRST_RATE("first 5 s after the start: put, 1 caller", "/s", Better.MORE),
+  FIRST_RATE("first 5 s: put, 1 caller", "/s", Better.MORE),
   /** The highest grant count of any caller divided by the lowest; 1 is fair. */
   FAIRNESS("fairness", "", Better.LESS),
   /** Rejected attempts per successful operation. */

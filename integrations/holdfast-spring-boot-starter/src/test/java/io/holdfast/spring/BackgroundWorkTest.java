@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +41,13 @@ class BackgroundWorkTest {
     @LeaderOnly
     Mono<String> emit() {
       return Mono.just("ran");
+    }
+  }
+
+  static class WithOwnElections extends Chores {
+    @Bean
+    static Elections elections(KeyValueStore store) {
+      return Elections.on(store, options -> options.owner("host-1"));
     }
   }
 
@@ -95,6 +104,18 @@ class BackgroundWorkTest {
       assertEquals(List.of("worker"), runs);
       assertEquals(
           "worker", api.getBean(Elections.class).election(name).leader().orElseThrow().owner());
+    }
+  }
+
+  /** Repeated, because an observer and the candidate learn of a term in either order. */
+  @RepeatedTest(20)
+  void shouldRunTheFirstCallIfTheElectionsBeanHasAnotherOwner() {
+    try (var context = Applications.start(WithOwnElections.class, Applications.MEMORY)) {
+      var runs = new ArrayList<String>();
+
+      context.getBean(Chores.class).run(() -> runs.add("first"));
+
+      assertEquals(List.of("first"), runs);
     }
   }
 

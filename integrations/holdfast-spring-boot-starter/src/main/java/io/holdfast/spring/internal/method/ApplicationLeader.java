@@ -149,6 +149,10 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     decided = result;
     candidacy = election.startCandidacy(Bytes.EMPTY, this);
     idle = false;
+    if (!context.containsBean("holdfastElections")) {
+      // The owner of the application's own bean is unknown, so any leader may be this instance.
+      return;
+    }
     var observation =
         election.observe(
             leader -> {

@@ -256,7 +256,7 @@ final class Failover<C extends ServerConnection>
       refusal = text;
     }
     if (current == null) {
-      firstFailures.add(address, cause);
+      firstFailures.add(url.toString(), address, cause);
     }
   }
 

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * mailbox of its {@link Failover}.
  */
 final class FirstFailures {
+  private record Target(String url, String address) {}
+
   private final String urls;
-  private final Map<String, AttemptFailedException> byAddress = new LinkedHashMap<>();
+  private final Map<Target, AttemptFailedException> byAddress = new LinkedHashMap<>();
 
   /** A failure that needs no explanation, such as a refused password. */
   private @Nullable Throwable definite;
@@ -25,18 +27,19 @@ final class FirstFailures {
     this.urls = urls;
   }
 
-  /** Records the latest failure at an address or host name. */
-  void add(String address, Throwable failure) {
+  /** Records the latest failure at an address of {@code url}, or at its host name. */
+  void add(String url, String address, Throwable failure) {
+    var target = new Target(url, address);
     if (failure instanceof RuntimeException || failure instanceof Error) {
       definite = failure;
     } else if (failure instanceof AttemptFailedException known) {
-      byAddress.put(address, known);
+      byAddress.put(target, known);
     } else {
       String reason =
           failure instanceof TimeoutException
               ? "the server did not answer in time, try again"
               : "the connection broke after the login, try again";
-      byAddress.put(address, new AttemptFailedException(Kind.UNAVAILABLE, reason));
+      byAddress.put(target, new AttemptFailedException(Kind.UNAVAILABLE, reason));
     }
   }
 
@@ -55,9 +58,16 @@ final class FirstFailures {
           "cannot connect to " + urls + ": the server closed the connection, try again");
     }
     String text = "cannot connect to " + urls + ": " + String.join("; ", reasons);
-
-    return byAddress.values().stream().allMatch(each -> each.kind() == Kind.REJECTED_CLIENT)
+    return byAddress.keySet().stream().map(Target::url).allMatch(this::rejectsClient)
         ? new UnauthorisedException(text)
         : new UnavailableException(text);
+  }
+
+  /** One address decides, because a server often listens on only one of its host's addresses. */
+  private boolean rejectsClient(String url) {
+    return byAddress.entrySet().stream()
+        .anyMatch(
+            each ->
+                each.getKey().url().equals(url) && each.getValue().kind() == Kind.REJECTED_CLIENT);
   }
 }

@@ -130,7 +130,7 @@ public final class LinkTls {
   public void poll() {
     List<Bytes> before = seen;
     seen = contents(files);
-    if (!seen.equals(before) || seen.equals(current.contents) || seen.equals(refused)) {
+    if (!seen.equals(before) || seen.equals(current.contents)) {
       return;
     }
     try {
@@ -138,10 +138,13 @@ public final class LinkTls {
       refused = List.of();
       logger.info("Reloaded changed TLS files: {}", files);
     } catch (InvalidArgumentException e) {
+      // Tried again at the next poll, because a certificate may not be valid yet.
+      if (!seen.equals(refused)) {
+        logger.warn(
+            "Could not reload TLS files; keeping the previous keys and certificates: {}",
+            e.getMessage());
+      }
       refused = seen;
-      logger.warn(
-          "Could not reload TLS files; keeping the previous keys and certificates: {}",
-          e.getMessage());
     }
   }
 

@@ -108,10 +108,9 @@ public final class StatusCommand implements Callable<Integer> {
   private static boolean checkNodes(RemoteCluster cluster, Problems problems)
       throws InterruptedException {
     try {
-      var restarts = cluster.restartReports();
       ClusterStatus status = Waiting.on(cluster.health());
       problems.checkNodes(status);
-      problems.checkRestarts(status, Waiting.on(restarts));
+      problems.checkRestarts(status, Waiting.on(cluster.restartReports()));
       return true;
     } catch (NotFoundException olderStandalone) {
       return true;

@@ -17,6 +17,9 @@ public final class RestartProblems {
     var problems = new ArrayList<Problem>();
     for (RestartReport report : reports) {
       String node = report.node();
+      if (status.nodes().stream().noneMatch(each -> each.answers() && each.name().equals(node))) {
+        continue;
+      }
       if (!report.refusal().isEmpty()) {
         problems.add(
             problem(

@@ -17,6 +17,8 @@ import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
 import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.cluster.RestartReport.Trust;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockRecord;
@@ -144,6 +146,22 @@ class ProblemsTest {
     assertEquals(
         List.of("node-slow-disk n1"),
         problems.list().stream().map(p -> p.kind().id() + " " + p.name()).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 0"})
+  void shouldReportABrokenLinkOnlyBetweenNodesThatAnswer(boolean answers, int expected) {
+    var problems = new Problems();
+    var first = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "");
+    var second = new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, answers, 1, "", "");
+
+    problems.checkRestarts(
+        new ClusterStatus("c", 1, 1, List.of(first, second)),
+        List.of(
+            new RestartReport("n1", List.of("n2"), "", Trust.NONE, Trust.NONE),
+            new RestartReport("n2", List.of("n1"), "", Trust.NONE, Trust.NONE)));
+
+    assertEquals(expected, problems.count(Kind.NODE_LINK_BROKEN));
   }
 
   /** Writes holds and tickets as lock clients do. Every semaphore has two permits. */

@@ -18,7 +18,7 @@ class VersionIT {
   @Test
   void shouldPrintTheVersionOfTheBuild() throws Exception {
     var version =
-        Pattern.compile("<version>(.+?)</version>")
+        Pattern.compile("<revision>(.+?)</revision>")
             .matcher(Files.readString(ROOT.resolve("pom.xml")));
     assertTrue(version.find());
     Process process = new ProcessBuilder(ROOT.resolve("holdfast").toString(), "--version").start();

@@ -89,8 +89,7 @@ class GettingStartedTest {
     for (String artifact : chosen) {
       assertTrue(bom.contains("<artifactId>" + artifact + "</artifactId>"), artifact);
     }
-    String ownVersion =
-        first(parent, "<artifactId>holdfast-parent</artifactId>\\s*<version>(.*?)<");
+    String ownVersion = first(parent, "<revision>(.*?)<");
     assertEquals(
         ownVersion, first(pom, "<artifactId>holdfast-bom</artifactId>\\s*<version>(.*?)<"));
     assertEquals(first(parent, "<slf4j.version>(.*?)<"), version(pom, "slf4j-simple"));

@@ -96,7 +96,10 @@ final class DiskFaults {
     }
     return () -> {
       tracer.destroy(); // it detaches
-      tracer.waitFor(5, TimeUnit.SECONDS);
+      if (!tracer.waitFor(5, TimeUnit.SECONDS)) {
+        // strace can wait forever for a killed process whose threads it still holds.
+        tracer.destroyForcibly().waitFor();
+      }
     };
   }
 

@@ -5,22 +5,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Lists the connection options in a command's help under their own heading. */
-public final class OptionHelp {
+public final class OptionHelp implements IHelpSectionRenderer {
   private OptionHelp() {}
 
   /** Applies to {@code line} and its subcommands. */
   public static void install(CommandLine line) {
     var sections = line.getHelpSectionMap();
-    sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, OptionHelp::render);
+    sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionHelp());
     line.setHelpSectionMap(sections);
   }
 
-  private static String render(Help help) {
+  @Override
+  public String render(Help help) {
     List<OptionSpec> connection = connectionOptions(help.commandSpec());
     if (connection.isEmpty()) {
       return help.optionList();

@@ -69,6 +69,13 @@ enum Access {
     };
   }
 
+  /** What an application must do with an unversioned entity that it loaded before the lock. */
+  Mono<Void> refresh(String account) {
+    return this == JPA
+        ? Mono.fromRunnable(() -> Bank.ENTITIES.refresh(Bank.ENTITIES.find(Account.class, account)))
+        : Mono.empty();
+  }
+
   /** Sets the balance, and records the caller in the ledger. */
   Mono<Void> write(String account, int balance, int caller) {
     String record = "INSERT INTO ledger VALUES ('%s', %d)".formatted(account, caller);

@@ -94,7 +94,10 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
           // Nothing calls a job, so its own transaction reads before the fence.
           entry == Entry.JOB
               ? inJob(access.transaction(access.read(name()).then(body(access.fence(), work))))
-              : access.transaction(access.read(name()).then(fromReactiveCaller(enter(work))));
+              : access.transaction(
+                  access
+                      .read(name())
+                      .then(fromReactiveCaller(enter(access.refresh(name()).then(work)))));
       case NESTED_LOCK ->
           usesLeadership()
               ? enter(locked(work, access == Access.R2DBC))

@@ -219,12 +219,8 @@ class LostUpdateTest {
     for (int caller = 0; caller < CALLERS; caller++) {
       Throwable failure = failures.get(caller);
       if (caller == 0 && cell.event() == Event.EVICTION) {
-        // Without a fence, the others have overtaken it, and the entity check may notice that
-        // first.
-        if (cell.fenced() || !mayRefuse(cell, failure)) {
-          var lost = assertInstanceOf(LockLostException.class, failure);
-          assertEquals(LockLostException.Outcome.NOT_COMMITTED, lost.outcome());
-        }
+        var lost = assertInstanceOf(LockLostException.class, failure);
+        assertEquals(LockLostException.Outcome.NOT_COMMITTED, lost.outcome());
         assertFalse(committed.contains(0), "the work of a lost lock was committed");
       } else if (failure == null) {
         assertTrue(committed.contains(caller), "a call reported success without a commit");
@@ -237,10 +233,10 @@ class LostUpdateTest {
     }
   }
 
-  /** A transaction that read before the lock may have an old snapshot or entity. */
+  /** A transaction that read before the lock may have an old snapshot. */
   private static boolean mayRefuse(Cell cell, Throwable failure) {
     return cell.surrounding() == Surrounding.TRANSACTION_THAT_HAS_READ
-        && (Bank.MARIADB || cell.access() == Access.JPA)
+        && Bank.MARIADB
         && failure instanceof ConcurrencyFailureException;
   }
 }

@@ -13,6 +13,7 @@ import io.holdfast.spring.internal.reactive.TransactionAdvice;
 import io.holdfast.spring.internal.transaction.JdbcConnections;
 import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
 import io.holdfast.spring.internal.transaction.LateTransaction;
+import io.holdfast.spring.internal.transaction.OldEntities;
 import io.holdfast.spring.internal.transaction.ThreadTransaction;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -96,7 +97,7 @@ final class InsideAdvice implements MethodInterceptor {
                 + ": a JDBC transaction ends before the Mono does; use an R2DBC transaction manager");
       }
     }
-    Object result = invocation.proceed();
+    Object result = Libraries.HIBERNATE ? OldEntities.proceed(invocation) : invocation.proceed();
     return mono && Libraries.TRANSACTIONS ? MonoCall.keepingGrants(result) : result;
   }
 

@@ -82,7 +82,7 @@ final class LockInterceptor implements MethodInterceptor {
         JdbcConnections.warnOfSnapshot(key.name());
       }
       if (newLock && key.isExclusive() && Libraries.HIBERNATE) {
-        OldEntities.warn(InsideAdvice.methodOf(invocation));
+        OldEntities.note(InsideAdvice.methodOf(invocation), invocation);
       }
       return proceed(call, invocation);
     } finally {

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import jakarta.persistence.PersistenceException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
@@ -20,8 +21,13 @@ final class FlushCheck implements SessionEventListener {
 
   /** Returns the open sessions of this thread. */
   static List<Session> sessions() {
+    return sessions(TransactionSynchronizationManager.getResourceMap().values());
+  }
+
+  /** Returns the open sessions among Spring's resources. */
+  static List<Session> sessions(Collection<?> resources) {
     var sessions = new ArrayList<Session>();
-    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+    for (Object resource : resources) {
       if (resource instanceof EntityManagerHolder holder
           && holder.getEntityManager() instanceof Session session
           && session.isOpen()) {

@@ -24,6 +24,9 @@ public final class ThreadTransaction implements TransactionSynchronization {
   /** Null if no {@link TransactionListener} saw the transaction begin. */
   final @Nullable TransactionExecution execution;
 
+  /** What the manager bound when the transaction began, such as JPA's entity manager. */
+  final @Nullable Object resource;
+
   /** Why Hibernate's flush failed the commit. Spring would report only a wrapper. */
   @Nullable RuntimeException refusal;
 
@@ -32,7 +35,6 @@ public final class ThreadTransaction implements TransactionSynchronization {
 
   boolean clean;
   private final @Nullable TransactionListener manager;
-  private final @Nullable Object resource;
   private boolean hasScope;
 
   ThreadTransaction(

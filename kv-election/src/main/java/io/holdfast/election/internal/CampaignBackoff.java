@@ -21,12 +21,7 @@ public final class CampaignBackoff {
   public CampaignBackoff(LocksOptions options) {
     this.options = options;
     this.clock = options.scheduler().clock();
-    this.pauses = freshPauses();
-  }
-
-  private Backoff freshPauses() {
-    Duration ttl = options.leaseTtl();
-    return new Backoff(ttl.dividedBy(100), ttl, options.random());
+    reset();
   }
 
   /** Records the start of a run. */
@@ -50,7 +45,7 @@ public final class CampaignBackoff {
   /** Forgets the short runs so far. */
   public void reset() {
     consecutive = 0;
-    pauses = freshPauses();
+    pauses = new Backoff(options.leaseTtl().dividedBy(100), options.leaseTtl(), options.random());
   }
 
   /** Returns the number of consecutive short runs. */

@@ -1,9 +1,6 @@
 package io.holdfast.election.internal;
 
 import io.holdfast.election.Candidacy;
-import io.holdfast.election.LeaderTask;
-import io.holdfast.election.RunPolicy;
-import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Supervisor;
@@ -18,22 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * read, and closing sets the flag before it reads the set.
  */
 public final class Candidacies {
-  private final LocksOptions options;
+  final LocksOptions options;
   private final Set<TermLoop> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   public Candidacies(LocksOptions options) {
     this.options = options;
-  }
-
-  Candidacy start(MutexElection election, Bytes value, TermListener listener) {
-    return supervise(
-        election, value, new TermCallbacks(election.name(), listener, options.scheduler()));
-  }
-
-  Candidacy start(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
-    var terms = new TermRuns((loop, term) -> new TaskRun(task, policy, options, loop, term));
-    return supervise(election, value, terms);
   }
 
   /** Starts one of many candidacies that share a mailbox and a timer, and have no meters. */
@@ -45,7 +32,7 @@ public final class Candidacies {
   }
 
   /** Starts a candidacy that has a supervisor of its own. */
-  private Candidacy supervise(MutexElection election, Bytes value, TermHandler terms) {
+  Candidacy start(MutexElection election, Bytes value, TermHandler terms) {
     var own = new Supervisor("the candidacy in " + election.role().place(), options.scheduler());
     var loop = admit(new TermLoop(election, value, terms, options, own, this::closeSupervised));
     own.start(loop);

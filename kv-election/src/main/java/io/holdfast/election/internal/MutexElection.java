@@ -58,7 +58,8 @@ final class MutexElection implements Election {
 
   @Override
   public Candidacy startCandidacy(Bytes value, TermListener listener) {
-    return candidacies.start(this, value, listener);
+    var terms = new TermCallbacks(name(), listener, candidacies.options.scheduler());
+    return candidacies.start(this, value, terms);
   }
 
   @Deprecated
@@ -70,7 +71,9 @@ final class MutexElection implements Election {
 
   @Override
   public Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy) {
-    return candidacies.start(this, value, task, policy);
+    var terms =
+        new TermRuns((loop, term) -> new TaskRun(task, policy, candidacies.options, loop, term));
+    return candidacies.start(this, value, terms);
   }
 
   @Override
@@ -78,12 +81,8 @@ final class MutexElection implements Election {
     return elect(value, MutexLeadership::new, error -> {});
   }
 
-  /** Campaigns on behalf of a candidacy, which must cancel the campaign after {@code onError}. */
-  CompletableFuture<MutexLeadership> elect(Bytes value, Consumer<Error> onError) {
-    return elect(value, MutexLeadership::new, onError);
-  }
-
-  private <T> CompletableFuture<T> elect(
+  /** Campaigns. A candidacy must cancel the campaign after {@code onError}. */
+  <T> CompletableFuture<T> elect(
       Bytes value, Function<MutexHandle, T> term, Consumer<Error> onError) {
     var campaign = events.campaigning(name());
     var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);

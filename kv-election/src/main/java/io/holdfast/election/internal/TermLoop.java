@@ -144,7 +144,7 @@ public final class TermLoop implements Supervisor.Client {
   private void campaign() {
     state = new CandidacyState.Campaigning();
     backoff.begin();
-    var begun = election.elect(value, supervisor::failed);
+    var begun = election.elect(value, MutexLeadership::new, supervisor::failed);
     campaign = begun;
     var unused = begun.whenComplete((leadership, error) -> mailbox.run(() -> campaignEnded(begun)));
   }

@@ -6,7 +6,6 @@ import io.holdfast.locks.Group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,39 +16,37 @@ final class Membership<T> {
   private final WorkerContext context;
   private final Group group;
   private final String id;
-  private final Supplier<T> value;
   private final Function<T, Bytes> format;
   private final Retry retry;
   private Group.@Nullable Membership joined;
   private @Nullable CompletableFuture<?> request;
+  private @Nullable T value;
   private @Nullable T sent;
   private boolean left;
 
   Membership(
-      WorkerContext context,
-      Group group,
-      String id,
-      String operation,
-      Supplier<T> value,
-      Function<T, Bytes> format) {
+      WorkerContext context, Group group, String id, String operation, Function<T, Bytes> format) {
     this.context = context;
     this.group = group;
     this.id = id;
-    this.value = value;
     this.format = format;
     this.retry = context.retry(operation);
   }
 
-  /** Takes the next step, if there is one. */
-  void advance() {
+  /** Joins with this value, or changes to it. */
+  void set(T next) {
+    value = next;
+    advance();
+  }
+
+  private void advance() {
     if (left || (request != null && !request.isDone())) {
       return;
     }
     collect();
-    T current = value.get();
-    if (retry.isDue() && !current.equals(sent)) {
-      request = send(format.apply(current));
-      sent = current;
+    if (value != null && retry.isDue() && !value.equals(sent)) {
+      request = send(format.apply(value));
+      sent = value;
       context.when(request, this::advance);
     }
   }

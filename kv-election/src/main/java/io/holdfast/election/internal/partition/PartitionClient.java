@@ -18,6 +18,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.Group;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
@@ -80,7 +81,9 @@ public final class PartitionClient implements Partitions {
   @Override
   public PartitionSet of(String set, Collection<String> partitions) {
     var keys = PartitionKeys.of(set);
-    return new TaskSet(this, keys, new KnownPartitions(keys, partitions).snapshot());
+    var names = new KnownPartitions(keys, partitions).snapshot();
+    Duration grace = options.leaseTtl();
+    return new TaskSet(this, keys, names, null, Duration.ZERO, grace, TaskSet.DEFAULT_MAX_CALLS);
   }
 
   @Override
@@ -98,19 +101,14 @@ public final class PartitionClient implements Partitions {
   /** Creates a worker without starting it. */
   public Worker newWorker(PartitionKeys keys, WorkerSpec spec) {
     var supervisor = new Supervisor("the worker of '" + keys.set() + "'", options.scheduler());
-    var context =
-        new WorkerContext(
-            keys,
-            options,
-            leases.group(keys.set()),
-            leases.group(Notes.GROUP),
-            () -> openBucket(keys),
-            supervisor);
+    Group group = leases.group(keys.set());
+    Group notes = leases.group(Notes.GROUP);
+    var context = new WorkerContext(keys, options, group, notes, () -> open(keys), supervisor);
     return new Worker(this, context, spec);
   }
 
   /** Reading a lock first creates the bucket with the settings that locks need. */
-  private CompletableFuture<Bucket> openBucket(PartitionKeys keys) {
+  private CompletableFuture<Bucket> open(PartitionKeys keys) {
     return locks.holderAsync(keys.set()).thenCompose(holder -> store.bucketAsync(options.bucket()));
   }
 

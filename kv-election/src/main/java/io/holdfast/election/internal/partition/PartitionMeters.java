@@ -1,5 +1,6 @@
 package io.holdfast.election.internal.partition;
 
+import io.holdfast.election.Leadership;
 import io.holdfast.election.internal.UsedMeters;
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LocksOptions;
@@ -48,12 +49,12 @@ final class PartitionMeters implements WorkerListener {
   }
 
   @Override
-  public void acquired(String set) {
+  public void acquired(String set, Leadership term) {
     used.find(set).map(OfSet::acquired).ifPresent(Counter::increment);
+    term.onLost(reason -> lost(set, reason));
   }
 
-  @Override
-  public void lost(String set, LossReason reason) {
+  private void lost(String set, LossReason reason) {
     if (!(reason instanceof LossReason.Closed)) {
       used.find(set).map(OfSet::lost).ifPresent(Counter::increment);
     }

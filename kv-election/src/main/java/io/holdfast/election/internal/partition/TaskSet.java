@@ -28,18 +28,7 @@ record TaskSet(
     Duration grace,
     int maxCalls)
     implements PartitionSet {
-  private static final int DEFAULT_MAX_CALLS = 32;
-
-  TaskSet(PartitionClient client, PartitionKeys keys, Set<String> partitions) {
-    this(
-        client,
-        keys,
-        partitions,
-        null,
-        Duration.ZERO,
-        client.options().leaseTtl(),
-        DEFAULT_MAX_CALLS);
-  }
+  static final int DEFAULT_MAX_CALLS = 32;
 
   @Override
   public PartitionSet as(String name, Duration delay) {

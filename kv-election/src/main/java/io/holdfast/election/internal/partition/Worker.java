@@ -22,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -30,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,20 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Worker implements PartitionWorker, Supervisor.Client {
   private static final Logger log = LoggerFactory.getLogger(Worker.class);
-
-  private static final class Claim {
-    final Ownership ownership;
-    final TermLoop candidacy;
-    @Nullable CompletableFuture<Void> released;
-
-    /** How often no successor was found since the partition left the share. */
-    int misses;
-
-    Claim(Ownership ownership, TermLoop candidacy) {
-      this.ownership = ownership;
-      this.candidacy = candidacy;
-    }
-  }
 
   private final PartitionClient client;
   private final WorkerContext context;
@@ -72,10 +58,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private @Nullable Planner planner;
   private @Nullable CompletableFuture<?> left;
   private @Nullable Membership<Notes> noting;
-  private Notes notes;
 
   /** The partitions outside the share that wait for a successor. */
-  private final Map<String, Claim> kept = new TreeMap<>();
+  private final List<Claim> kept = new ArrayList<>();
 
   /** When the unanswered search for successors began, if there is one. */
   private @Nullable Long searchNanos;
@@ -94,15 +79,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     // Truncated as in the store, to compare equal with what is read from there.
     Instant started = context.options().scheduler().clock().wallTime().truncatedTo(MILLIS);
     this.life = new PartitionList(Set.of(), spec.restartDelay(), null, started, 0);
+    Function<Set<String>, Bytes> format = names -> life.with(names, null).write();
     this.membership =
-        new Membership<>(
-            context,
-            context.group(),
-            spec.id(),
-            "join the workers",
-            known::snapshot,
-            names -> life.with(names, null).write());
-    this.notes = new Notes(context.keys().set(), spec.id(), List.of());
+        new Membership<>(context, context.group(), spec.id(), "join the workers", format);
     this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
 
@@ -151,7 +130,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
               new PlannerTerms(),
               context.supervisor());
     }
-    membership.advance();
+    membership.set(known.snapshot());
     share.open();
     PlanWatch.View view = share.view();
     if (view != null) {
@@ -162,18 +141,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     assigned.stream()
         .filter(partition -> !claims.containsKey(partition) && able.contains(partition))
         .sorted()
-        .forEach(this::claim);
-  }
-
-  private void claim(String partition) {
-    var ownership = new Ownership(spec.work().apply(partition), set(), client.events);
-    var candidacy =
-        client.campaign(
-            Role.owner(context.keys().lock(partition)),
-            Bytes.utf8(id()),
-            ownership,
-            context.supervisor());
-    claims.put(partition, new Claim(ownership, candidacy));
+        .forEach(partition -> claims.put(partition, new Claim(partition, spec, client, context)));
   }
 
   /**
@@ -182,20 +150,18 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
    */
   private void releaseAllBut(Set<String> able) {
     kept.clear();
-    claims.forEach(
-        (partition, claim) -> {
-          if (claim.released != null) {
-            if (claim.released.isDone()) {
-              claims.remove(partition);
-            }
-          } else if (able.contains(partition) && assigned.contains(partition)) {
-            claim.misses = 0;
-          } else if (able.contains(partition) && claim.ownership.isOwned()) {
-            kept.put(partition, claim);
-          } else {
-            release(claim);
-          }
-        });
+    claims.values().removeIf(claim -> claim.released != null && claim.released.isDone());
+    for (Claim claim : claims.values()) {
+      if (claim.released != null || !able.contains(claim.partition)) {
+        release(claim);
+      } else if (assigned.contains(claim.partition)) {
+        claim.misses = 0;
+      } else if (claim.isOwned()) {
+        kept.add(claim);
+      } else {
+        release(claim);
+      }
+    }
   }
 
   private void release(Claim claim) {
@@ -227,14 +193,13 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   private void releaseAwaited(Set<String> awaitedLocks) {
-    kept.forEach(
-        (partition, claim) -> {
-          if (awaitedLocks.contains(context.keys().lock(partition))) {
-            release(claim);
-          } else {
-            claim.misses++;
-          }
-        });
+    for (Claim claim : kept) {
+      if (awaitedLocks.contains(context.keys().lock(claim.partition))) {
+        release(claim);
+      } else {
+        claim.misses++;
+      }
+    }
   }
 
   /**
@@ -245,14 +210,10 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (planner != null) {
       all.addAll(planner.judge());
     }
-    kept.forEach(
-        (partition, claim) -> {
-          // The first search may precede the ticket of a healthy successor.
-          if (claim.misses > 1) {
-            all.add(new Notes.Note(Notes.Kind.KEPT, partition, ""));
-          }
-        });
-    notes = new Notes(set(), id(), all);
+    // The first search may precede the ticket of a healthy successor.
+    kept.stream()
+        .filter(claim -> claim.misses > 1)
+        .forEach(claim -> all.add(new Notes.Note(Notes.Kind.KEPT, claim.partition, "")));
     if (all.isEmpty()) {
       var unused = withdrawNotes();
       return;
@@ -260,14 +221,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (noting == null) {
       noting =
           new Membership<>(
-              context,
-              context.notes(),
-              client.newId(),
-              "report the trouble",
-              () -> notes,
-              Notes::write);
+              context, context.notes(), client.newId(), "report the trouble", Notes::write);
     }
-    noting.advance();
+    noting.set(new Notes(set(), id(), all));
   }
 
   private CompletableFuture<?> withdrawNotes() {
@@ -372,12 +328,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   @Override
   public Set<String> owned() {
     var owned = new TreeSet<String>();
-    claims.forEach(
-        (partition, claim) -> {
-          if (claim.ownership.isOwned()) {
-            owned.add(partition);
-          }
-        });
+    claims.values().stream().filter(Claim::isOwned).forEach(claim -> owned.add(claim.partition));
     return Collections.unmodifiableSet(owned);
   }
 
@@ -410,7 +361,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   /** Starts closing, and returns what the calling thread can wait for: not its own task. */
   CompletableFuture<Void> closeForCaller() {
-    boolean own = claims.values().stream().anyMatch(claim -> claim.ownership.isWorker());
+    boolean own = claims.values().stream().anyMatch(Claim::isWorker);
     var done = closeAsync();
     return own ? CompletableFuture.completedFuture(null) : done;
   }

@@ -1,6 +1,6 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.locks.LossReason;
+import io.holdfast.election.Leadership;
 
 /** Receives workers' events for metrics. Must be thread-safe and must not block or throw. */
 interface WorkerListener {
@@ -11,9 +11,8 @@ interface WorkerListener {
 
   default void closed(Worker worker) {}
 
-  default void acquired(String set) {}
-
-  default void lost(String set, LossReason reason) {}
+  /** Called when the ownership of a partition begins. */
+  default void acquired(String set, Leadership term) {}
 
   default void taskFailed(String set) {}
 

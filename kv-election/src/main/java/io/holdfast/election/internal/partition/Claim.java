@@ -2,22 +2,38 @@ package io.holdfast.election.internal.partition;
 
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.Role;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
+import io.holdfast.kv.Bytes;
 import io.holdfast.locks.HoldState;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the terms of one partition to its work, and records whether it is owned. Thread-safe. */
-final class Ownership implements TermHandler {
+/**
+ * A worker's candidacy for one partition, which passes each term to the partition's work. Confined
+ * to the worker's mailbox, except {@link #isOwned} and {@link #isWorker}.
+ */
+final class Claim implements TermHandler {
+  final String partition;
+  final TermLoop candidacy;
+  @Nullable CompletableFuture<Void> released;
+
+  /** How often no successor was found since the partition left the share. */
+  int misses;
+
   private final TermHandler work;
-  private final String set;
-  private final WorkerListener events;
+  private final Consumer<Leadership> onOwned;
   private volatile @Nullable Leadership term;
 
-  Ownership(TermHandler work, String set, WorkerListener events) {
-    this.work = work;
-    this.set = set;
-    this.events = events;
+  /** Starts the campaign. Its result reaches the mailbox only after the present task. */
+  Claim(String partition, WorkerSpec spec, PartitionClient client, WorkerContext context) {
+    this.partition = partition;
+    this.work = spec.work().apply(partition);
+    this.onOwned = begun -> client.events.acquired(context.keys().set(), begun);
+    Role role = Role.owner(context.keys().lock(partition));
+    this.candidacy = client.campaign(role, Bytes.utf8(spec.id()), this, context.supervisor());
   }
 
   boolean isOwned() {
@@ -29,8 +45,7 @@ final class Ownership implements TermHandler {
   public void elected(TermLoop loop, Leadership begun) {
     term = begun;
     work.elected(loop, begun);
-    events.acquired(set);
-    begun.onLost(reason -> events.lost(set, reason));
+    onOwned.accept(begun);
   }
 
   @Override

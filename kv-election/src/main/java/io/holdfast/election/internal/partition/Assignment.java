@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Assigns partitions to members, as a pure function. Shares are as even as the members' knowledge
@@ -30,15 +29,15 @@ final class Assignment {
   record Member(Set<String> known, Set<String> current, Set<String> kept) {}
 
   private static final class Share {
-    final String member;
-    final Set<String> known;
+    final String id;
+    final Member member;
 
     /** New partitions come last, because moving them again costs nothing. */
     final List<String> partitions = new ArrayList<>();
 
-    Share(String member, Set<String> known) {
+    Share(String id, Member member) {
+      this.id = id;
       this.member = member;
-      this.known = known;
     }
 
     int size() {
@@ -46,9 +45,9 @@ final class Assignment {
     }
 
     /** Takes those of the partitions that are free and that the member knows. */
-    void take(Stream<String> wanted, Set<String> free) {
-      for (String partition : wanted.toList()) {
-        if (known.contains(partition) && free.remove(partition)) {
+    void take(Set<String> wanted, Set<String> free, Comparator<String> order) {
+      for (String partition : wanted.stream().sorted(order).toList()) {
+        if (member.known.contains(partition) && free.remove(partition)) {
           partitions.add(partition);
         }
       }
@@ -57,7 +56,7 @@ final class Assignment {
     /** Returns the index of the last partition that {@code other} knows, or -1. */
     int lastKnownTo(Share other) {
       int index = partitions.size() - 1;
-      while (index >= 0 && !other.known.contains(partitions.get(index))) {
+      while (index >= 0 && !other.member.known.contains(partitions.get(index))) {
         index--;
       }
       return index;
@@ -78,21 +77,14 @@ final class Assignment {
         Comparator.<String>comparingLong(name -> hash(set, name)).thenComparing(name -> name);
     var shares = new ArrayList<Share>();
     var free = new HashSet<>(partitions);
-    var ordered = new TreeMap<String, Member>(order);
-    ordered.putAll(members);
-    ordered.forEach(
-        (id, member) -> {
-          var share = new Share(id, member.known);
-          share.take(member.current.stream().sorted(order), free);
-          shares.add(share);
-        });
-    for (Share share : shares) {
-      var kept = Objects.requireNonNull(members.get(share.member)).kept;
-      share.take(kept.stream().sorted(order), free);
+    for (String id : members.keySet().stream().sorted(order).toList()) {
+      shares.add(new Share(id, Objects.requireNonNull(members.get(id))));
     }
+    shares.forEach(share -> share.take(share.member.current, free, order));
+    shares.forEach(share -> share.take(share.member.kept, free, order));
     for (String partition : free.stream().sorted(order).toList()) {
       shares.stream()
-          .filter(share -> share.known.contains(partition))
+          .filter(share -> share.member.known.contains(partition))
           .min(comparingInt(Share::size))
           .ifPresent(share -> share.partitions.add(partition));
     }
@@ -101,7 +93,7 @@ final class Assignment {
       balance(shares);
     }
     var result = new TreeMap<String, Set<String>>();
-    shares.forEach(share -> result.put(share.member, Set.copyOf(share.partitions)));
+    shares.forEach(share -> result.put(share.id, Set.copyOf(share.partitions)));
     return result;
   }
 

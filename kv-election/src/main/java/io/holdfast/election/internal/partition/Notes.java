@@ -1,9 +1,10 @@
 package io.holdfast.election.internal.partition;
 
+import static java.util.Comparator.comparing;
+
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +57,7 @@ public record Notes(String set, String member, List<Note> all) {
   }
 
   public Notes {
-    all =
-        all.stream()
-            .sorted(Comparator.comparing(Note::kind).thenComparing(Note::partition))
-            .toList();
+    all = all.stream().sorted(comparing(Note::kind).thenComparing(Note::partition)).toList();
   }
 
   /** Stores the first notes that fit in one message, and details for the first few hundred. */
@@ -95,7 +93,7 @@ public record Notes(String set, String member, List<Note> all) {
     return new Notes(header[1], LockKeys.decode(header[2]), all);
   }
 
-  Stream<Note> of(Kind kind) {
-    return all.stream().filter(note -> note.kind == kind);
+  Stream<Note> of(Kind... kinds) {
+    return all.stream().filter(note -> List.of(kinds).contains(note.kind));
   }
 }

@@ -1,8 +1,10 @@
 package io.holdfast.election.internal.partition;
 
 import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,19 +42,17 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
 
   /** Returns the share of a member that has left, unless it is reserved. */
   Optional<PartitionList> abandoned() {
-    var reserved = reserved();
-    return shares.entrySet().stream()
-        .filter(
-            share -> !members.containsKey(share.getKey()) && !reserved.containsKey(share.getKey()))
-        .map(Map.Entry::getValue)
-        .max(Comparator.comparing(PartitionList::started));
+    var left = new HashMap<>(shares);
+    left.keySet().removeAll(members.keySet());
+    left.keySet().removeAll(reserved().keySet());
+    return left.values().stream().max(Comparator.comparing(PartitionList::started));
   }
 
-  /** Returns when the first reservation ends. */
-  Optional<Instant> nextExpiry() {
+  /** Returns the time until the first reservation ends. */
+  Optional<Duration> untilNextExpiry() {
     return reserved().values().stream()
-        .map(share -> Objects.requireNonNull(share.reservedUntil()))
-        .min(Instant::compareTo);
+        .map(share -> Duration.between(now, Objects.requireNonNull(share.reservedUntil())))
+        .min(Duration::compareTo);
   }
 
   /**
@@ -111,14 +111,12 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
   }
 
   private Set<String> listedBy(Predicate<String> chosen) {
-    var partitions = new HashSet<String>();
-    Set<Set<String>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-    members.forEach(
-        (id, member) -> {
-          if (chosen.test(id) && distinct.add(member.partitions())) {
-            partitions.addAll(member.partitions());
-          }
-        });
-    return partitions;
+    // Most members share one copy of their list, which is then read only once.
+    Set<Set<String>> lists = Collections.newSetFromMap(new IdentityHashMap<>());
+    members.keySet().stream()
+        .filter(chosen)
+        .map(members::get)
+        .forEach(member -> lists.add(member.partitions()));
+    return lists.stream().flatMap(Set::stream).collect(toCollection(HashSet::new));
   }
 }

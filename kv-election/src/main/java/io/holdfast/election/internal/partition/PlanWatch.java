@@ -7,6 +7,7 @@ import io.holdfast.kv.internal.ReopeningWatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,9 @@ final class PlanWatch implements ReopeningWatch.Listener {
   PlanWatch(WorkerContext context, String filter, Runnable onChange) {
     this.context = context;
     this.onChange = onChange;
-    this.watch =
-        new ReopeningWatch(
-            context.supervisor(),
-            context.bucket(),
-            WatchOptions.matching(filter),
-            context.retry("watch the assignment"),
-            this);
+    var options = WatchOptions.matching(filter);
+    var retry = context.retry("watch the assignment");
+    this.watch = new ReopeningWatch(context.supervisor(), context.bucket(), options, retry, this);
   }
 
   /**
@@ -37,7 +34,11 @@ final class PlanWatch implements ReopeningWatch.Listener {
    *
    * @param shares the share of each member, which the next change modifies
    */
-  record View(Map<String, PartitionList> shares, long revision, Bucket bucket) {}
+  record View(Map<String, PartitionList> shares, long revision, Bucket bucket) {
+    Set<String> shareOf(String member) {
+      return shares.getOrDefault(member, PartitionList.EMPTY).partitions();
+    }
+  }
 
   /** Returns the shares, or null while they are being read. */
   @Nullable View view() {

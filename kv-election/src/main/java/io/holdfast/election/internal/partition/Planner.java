@@ -1,5 +1,8 @@
 package io.holdfast.election.internal.partition;
 
+import static io.holdfast.election.internal.partition.Notes.Kind.ALL_FAILING;
+import static io.holdfast.election.internal.partition.Notes.Kind.KEPT;
+import static io.holdfast.election.internal.partition.Notes.Kind.NO_SUCCESS;
 import static java.util.stream.Collectors.toSet;
 
 import io.holdfast.election.Leadership;
@@ -18,10 +21,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +40,12 @@ final class Planner {
   private final Map<String, PartitionList> members = new HashMap<>();
   private final SitOuts sitOuts;
   private final Map<String, Notes> notes = new HashMap<>();
+  private final Mirror workerMirror = new WorkerMirror();
+  private final Mirror noteMirror = new Mirror(this::note);
   private final List<Observation> observations = new ArrayList<>();
   private final PlanWatch plan;
   private final Retry retry;
   private Scheduler.Cancellation timer = () -> {};
-  private boolean membersSynced;
-  private boolean notesSynced;
   private boolean queued;
   private boolean writing;
   private boolean closed;
@@ -72,8 +75,8 @@ final class Planner {
   }
 
   void start() {
-    observations.add(context.group().observe(new WorkerMirror()));
-    observations.add(context.notes().observe(new Mirror(this::note, () -> notesSynced = true)));
+    observations.add(context.group().observe(workerMirror));
+    observations.add(context.notes().observe(noteMirror));
     plan.open();
   }
 
@@ -87,11 +90,10 @@ final class Planner {
   /** Passes the events of a group to the mailbox. A member that has left has an empty value. */
   private class Mirror implements Group.Observer {
     private final Consumer<Group.Member> onValue;
-    private final Runnable whenSynced;
+    boolean synced;
 
-    Mirror(Consumer<Group.Member> onValue, Runnable whenSynced) {
+    Mirror(Consumer<Group.Member> onValue) {
       this.onValue = onValue;
-      this.whenSynced = whenSynced;
     }
 
     @Override
@@ -111,7 +113,7 @@ final class Planner {
 
     @Override
     public void onSynced() {
-      pass(whenSynced);
+      pass(() -> synced = true);
       pass(Planner.this::changed);
     }
 
@@ -122,7 +124,7 @@ final class Planner {
 
   private final class WorkerMirror extends Mirror implements ExpiryObserver {
     WorkerMirror() {
-      super(Planner.this::update, () -> membersSynced = true);
+      super(Planner.this::update);
     }
 
     @Override
@@ -165,18 +167,15 @@ final class Planner {
   /** Judges the workers, and returns the notes on those that sit out. Called once a second. */
   List<Notes.Note> judge() {
     PlanWatch.View view = plan.view();
-    if (view == null || !notesSynced) {
+    if (view == null || !noteMirror.synced) {
       return List.of();
     }
     var trouble = new HashMap<String, Notes.Note>();
     for (Notes worker : notes.values()) {
-      Stream.concat(worker.of(Notes.Kind.ALL_FAILING), worker.of(Notes.Kind.NO_SUCCESS))
-          .forEach(note -> trouble.put(worker.member(), note));
+      worker.of(ALL_FAILING, NO_SUCCESS).forEach(note -> trouble.put(worker.member(), note));
     }
     Set<String> before = sitOuts.out();
-    var verdicts =
-        sitOuts.judge(
-            trouble, id -> view.shares().getOrDefault(id, PartitionList.EMPTY).partitions());
+    var verdicts = sitOuts.judge(trouble, view::shareOf);
     if (!sitOuts.out().equals(before)) {
       changed();
     }
@@ -194,48 +193,35 @@ final class Planner {
   private void plan() {
     queued = false;
     PlanWatch.View view = plan.view();
-    if (closed
-        || !membersSynced
-        || !notesSynced
-        || writing
-        || !retry.isDue()
-        || view == null
-        || view.revision() < written) {
+    boolean ready = workerMirror.synced && noteMirror.synced && !writing && retry.isDue();
+    if (closed || !ready || view == null || view.revision() < written) {
       return;
     }
     var now = new Plan(view.shares(), members, context.options().scheduler().clock().wallTime());
     departed = now.abandoned().orElse(departed);
     Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
     timer.cancel();
-    if (wait.isZero()) {
-      // A member that has just returned must not get a share until the next check.
-      var unused = judge();
-      var admitted = new HashMap<>(members);
-      long pauseBegan = context.nanos() - pauseNanos();
-      admitted
-          .keySet()
-          .removeIf(id -> !view.shares().containsKey(id) && sitOuts.joinedAfter(id, pauseBegan));
-      unsettled = admitted.size() < members.size();
-      if (unsettled) {
-        firstChangeNanos = context.nanos();
-        timer = context.after(untilSettled(), this::changed);
-      } else {
-        now.nextExpiry()
-            .ifPresent(
-                end -> timer = context.after(Duration.between(now.now(), end), this::changed));
-      }
-      var kept = new HashMap<String, Set<String>>();
-      for (Notes worker : notes.values()) {
-        kept.put(
-            worker.member(),
-            worker.of(Notes.Kind.KEPT).map(Notes.Note::partition).collect(toSet()));
-      }
-      var among = new Plan(view.shares(), admitted, now.now());
-      write(view, among.balanced(context.keys().set(), kept, sitOuts, departed));
-    } else {
+    if (!wait.isZero()) {
       timer = context.after(wait, this::changed);
       write(view, now.unchanged());
+      return;
     }
+    // A member that has just returned must not get a share until the next check.
+    var unused = judge();
+    var admitted = new HashMap<>(members);
+    long pauseBegan = context.nanos() - pauseNanos();
+    Set<String> known = view.shares().keySet();
+    admitted.keySet().removeIf(id -> !known.contains(id) && sitOuts.joinedAfter(id, pauseBegan));
+    unsettled = admitted.size() < members.size();
+    firstChangeNanos = context.nanos();
+    Optional<Duration> next = unsettled ? Optional.of(untilSettled()) : now.untilNextExpiry();
+    next.ifPresent(delay -> timer = context.after(delay, this::changed));
+    var kept = new HashMap<String, Set<String>>();
+    for (Notes worker : notes.values()) {
+      kept.put(worker.member(), worker.of(KEPT).map(Notes.Note::partition).collect(toSet()));
+    }
+    var among = new Plan(view.shares(), admitted, now.now());
+    write(view, among.balanced(context.keys().set(), kept, sitOuts, departed));
   }
 
   /** Returns how long a member waits for its first share. */
@@ -278,14 +264,12 @@ final class Planner {
         operations.add(put);
       }
     }
-    new TreeSet<>(from.keySet())
-        .stream()
-            .filter(member -> !to.containsKey(member))
-            .limit(MAX_OPERATIONS)
-            .map(context.keys()::plan)
-            .forEach(
-                key ->
-                    operations.add(new Operation.Purge(key, Headers.NONE, MarkerTimes.SETTLING)));
+    for (String member : new TreeSet<>(from.keySet())) {
+      if (!to.containsKey(member) && operations.size() < MAX_OPERATIONS) {
+        String key = context.keys().plan(member);
+        operations.add(new Operation.Purge(key, Headers.NONE, MarkerTimes.SETTLING));
+      }
+    }
     return operations;
   }
 

@@ -1,5 +1,7 @@
 package io.holdfast.election.internal.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.LocksOptions;
 import java.time.Instant;
@@ -10,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,12 +113,10 @@ final class SitOuts {
 
   /** Judges all members, and returns a note on each that sits out or is being tried again. */
   List<Notes.Note> judge(Map<String, Notes.Note> trouble, Function<String, Set<String>> shares) {
-    Set<String> working =
-        members.entrySet().stream()
-            .filter(member -> member.getValue().writesNotes())
-            .map(Map.Entry::getKey)
-            .filter(id -> !shares.apply(id).isEmpty() && !trouble.containsKey(id))
-            .collect(Collectors.toSet());
+    var working = new HashSet<>(members.keySet());
+    working.removeIf(
+        id -> !requireNonNull(members.get(id)).writesNotes() || shares.apply(id).isEmpty());
+    working.removeAll(trouble.keySet());
     var notes = new ArrayList<Notes.Note>();
     out = new HashSet<>();
     returning = new HashSet<>();

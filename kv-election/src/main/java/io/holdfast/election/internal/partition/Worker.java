@@ -134,7 +134,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     share.open();
     PlanWatch.View view = share.view();
     if (view != null) {
-      assigned = view.shares().getOrDefault(id(), PartitionList.EMPTY).partitions();
+      assigned = view.shareOf(id());
     }
     Set<String> able = suspended ? Set.of() : known.snapshot();
     releaseAllBut(able);

@@ -15,7 +15,9 @@ public final class TermRuns implements TermHandler {
     void stop(Revocation reason, Runnable afterwards);
 
     /** Returns whether the calling thread runs the task. */
-    boolean isWorker();
+    default boolean isWorker() {
+      return false;
+    }
   }
 
   private final BiFunction<TermLoop, Leadership, Run> create;

@@ -6,6 +6,8 @@ import static io.holdfast.election.internal.partition.Notes.Kind.NO_SUCCESS;
 import static java.util.stream.Collectors.toSet;
 
 import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.TermRuns;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * planner observes the group, so the traffic of a change grows with the members and not with their
  * square. Confined to a worker's mailbox.
  */
-final class Planner {
+final class Planner implements TermRuns.Run {
   private static final int MAX_OPERATIONS = 1000;
 
   private final WorkerContext context;
@@ -70,21 +72,21 @@ final class Planner {
     this.retry = context.retry("store the assignment");
   }
 
-  Leadership term() {
-    return term;
-  }
-
-  void start() {
+  @Override
+  public void begin() {
     observations.add(context.group().observe(workerMirror));
     observations.add(context.notes().observe(noteMirror));
     plan.open();
   }
 
-  void close() {
+  /** The store rejects the writes of a former planner, so its term ends without waiting. */
+  @Override
+  public void stop(Revocation reason, Runnable afterwards) {
     closed = true;
     timer.cancel();
     plan.close();
     observations.forEach(Observation::close);
+    afterwards.run();
   }
 
   /** Passes the events of a group to the mailbox. A member that has left has an empty value. */

@@ -2,12 +2,10 @@ package io.holdfast.election.internal.partition;
 
 import static java.time.temporal.ChronoUnit.MILLIS;
 
-import io.holdfast.election.Leadership;
 import io.holdfast.election.PartitionWorker;
-import io.holdfast.election.Revocation;
 import io.holdfast.election.internal.Role;
-import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
+import io.holdfast.election.internal.TermRuns;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
@@ -55,7 +53,10 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final AtomicBoolean queued = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private @Nullable TermLoop planning;
+
+  /** The planner of the last term, which judges nobody once it has stopped. */
   private @Nullable Planner planner;
+
   private @Nullable CompletableFuture<?> left;
   private @Nullable Membership<Notes> noting;
 
@@ -123,12 +124,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void participate() {
     if (planning == null) {
+      var terms = new TermRuns((loop, term) -> planner = new Planner(context, term));
       planning =
-          client.campaign(
-              Role.planner(context.keys().set()),
-              spec.plannerValue(),
-              new PlannerTerms(),
-              context.supervisor());
+          client.campaign(Role.planner(set()), spec.plannerValue(), terms, context.supervisor());
     }
     membership.set(known.snapshot());
     share.open();
@@ -259,9 +257,6 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   public void recover(Error cause) {
     queued.set(false);
     forEachCandidacy(candidacy -> candidacy.recover(cause));
-    if (planner != null) {
-      plan(planner.term());
-    }
   }
 
   @Override
@@ -278,36 +273,6 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     claims.values().forEach(claim -> action.accept(claim.candidacy));
     if (planning != null) {
       action.accept(planning);
-    }
-  }
-
-  /** Replaces the planner; null ends it. */
-  private void plan(@Nullable Leadership term) {
-    if (planner != null) {
-      planner.close();
-    }
-    planner = term == null ? null : new Planner(context, term);
-    if (planner != null) {
-      planner.start();
-    }
-  }
-
-  /** The store rejects the writes of a former planner, so its term ends without waiting. */
-  private final class PlannerTerms implements TermHandler {
-    @Override
-    public void elected(TermLoop loop, Leadership term) {
-      context.run(() -> plan(term));
-    }
-
-    @Override
-    public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
-      context.run(() -> plan(null));
-      afterwards.run();
-    }
-
-    @Override
-    public boolean isWorker() {
-      return false;
     }
   }
 

@@ -107,19 +107,13 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
     }
     Runnable whenStopped = exit();
     if (whenStopped != null) {
-      logWhileStopping(failure);
+      Optional.ofNullable(failure).ifPresent(this::logWhileStopping);
       stopped(whenStopped);
     } else if (failure != null) {
       failed(failure);
       callAfter(backoff.end());
-    } else if (form.idlePause() == null) {
-      succeeded(Duration.ZERO);
-      callAfter(backoff.end());
     } else {
-      Duration pause = worked ? Duration.ZERO : form.idlePause();
-      succeeded(pause);
-      backoff.reset();
-      callAfter(pause);
+      callAfter(succeeded(worked));
     }
   }
 
@@ -168,11 +162,18 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
     error = text;
   }
 
-  private synchronized void succeeded(Duration pause) {
+  /** Records a success, and returns the pause before the next call. */
+  private synchronized Duration succeeded(boolean worked) {
     failures = 0;
-    hasSucceeded = form.idlePause() != null;
-    dueNanos = nanos() + pause.toNanos();
     tasks.outcomes.succeeded();
+    if (form.idlePause() == null) {
+      return backoff.end();
+    }
+    Duration pause = worked ? Duration.ZERO : form.idlePause();
+    hasSucceeded = true;
+    dueNanos = nanos() + pause.toNanos();
+    backoff.reset();
+    return pause;
   }
 
   private boolean isProven() {
@@ -205,10 +206,7 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
     return Optional.of(new Notes.Note(kind, partition, detail));
   }
 
-  private void logWhileStopping(@Nullable Throwable failure) {
-    if (failure == null) {
-      return;
-    }
+  private void logWhileStopping(Throwable failure) {
     if (!(failure instanceof InterruptedException)) {
       log.warn("The task of '{}' failed while stopping", hold.name(), failure);
     } else if (Arrays.stream(failure.getStackTrace())

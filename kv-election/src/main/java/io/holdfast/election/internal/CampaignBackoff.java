@@ -1,7 +1,6 @@
 package io.holdfast.election.internal;
 
 import io.holdfast.kv.time.Backoff;
-import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 
@@ -13,20 +12,18 @@ public final class CampaignBackoff {
   private static final int LASTING = 3;
 
   private final LocksOptions options;
-  private final Clock clock;
   private Backoff pauses;
   private int consecutive;
   private long began;
 
   public CampaignBackoff(LocksOptions options) {
     this.options = options;
-    this.clock = options.scheduler().clock();
     reset();
   }
 
   /** Records the start of a run. */
   public void begin() {
-    began = clock.nanos();
+    began = options.scheduler().clock().nanos();
   }
 
   /**
@@ -34,7 +31,7 @@ public final class CampaignBackoff {
    * run.
    */
   public Duration end() {
-    if (clock.nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
+    if (options.scheduler().clock().nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
       reset();
       return Duration.ZERO;
     }

@@ -33,7 +33,7 @@ public final class Candidacies {
 
   /** Starts a candidacy that has a supervisor of its own. */
   Candidacy start(MutexElection election, Bytes value, TermHandler terms) {
-    var own = new Supervisor("the candidacy in " + election.role().place(), options.scheduler());
+    var own = new Supervisor("the candidacy in " + election.role.place(), options.scheduler());
     var loop = admit(new TermLoop(election, value, terms, options, own, this::closeSupervised));
     own.start(loop);
     loop.begin();
@@ -50,9 +50,8 @@ public final class Candidacies {
     if (closed) {
       open.remove(candidacy);
       throw new UnavailableException(
-          "cannot campaign in election '"
-              + candidacy.role().lock()
-              + "': the election client is closed");
+          "cannot campaign in election '%s': the election client is closed"
+              .formatted(candidacy.role().lock()));
     }
     return candidacy;
   }

@@ -93,12 +93,8 @@ final class CandidacyHandle implements Candidacy {
   private void checkMayWait(String method) {
     if (loop.terms.isWorker()) {
       throw new IllegalStateException(
-          method
-              + "() would deadlock when called by the leader's task or listener in election '"
-              + election()
-              + "': call "
-              + method
-              + "Async() instead");
+          "%s() would deadlock when called by the leader's task or listener in election '%s': call %sAsync() instead"
+              .formatted(method, election(), method));
     }
   }
 
@@ -116,10 +112,8 @@ final class CandidacyHandle implements Candidacy {
   public void close() {
     try {
       Closing.await(loop::closeForCaller, closeTimeout);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException | ExecutionException e) {
       log.warn("Closing the candidacy in election '{}' continues in the background", election());
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("unexpected failure while closing the candidacy", e);
     }
   }
 }

@@ -29,10 +29,10 @@ final class MutexElection implements Election {
   /** An effectively infinite timeout. */
   private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
 
+  final Role role;
+  final ElectionListener events;
   private final Locks locks;
-  private final Role role;
   private final Mutex mutex;
-  private final ElectionListener events;
   private final Candidacies candidacies;
 
   MutexElection(Locks locks, Role role, ElectionListener events, Candidacies candidacies) {
@@ -41,14 +41,6 @@ final class MutexElection implements Election {
     this.mutex = locks.mutex(role.lock());
     this.events = events;
     this.candidacies = candidacies;
-  }
-
-  Role role() {
-    return role;
-  }
-
-  ElectionListener events() {
-    return events;
   }
 
   @Override

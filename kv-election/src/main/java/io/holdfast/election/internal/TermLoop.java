@@ -91,7 +91,7 @@ public final class TermLoop implements Supervisor.Client {
   }
 
   Role role() {
-    return election.role();
+    return election.role;
   }
 
   /** Returns the current term, or null. */
@@ -100,7 +100,7 @@ public final class TermLoop implements Supervisor.Client {
   }
 
   void begin() {
-    election.events().candidacyStarted(this);
+    election.events.candidacyStarted(this);
     mailbox.run(this::campaign);
   }
 
@@ -298,7 +298,7 @@ public final class TermLoop implements Supervisor.Client {
       case PAUSE -> state = new CandidacyState.Paused();
       case CLOSE -> {
         state = new CandidacyState.Closed();
-        election.events().candidacyClosed(this);
+        election.events.candidacyClosed(this);
         whenClosed.accept(this);
       }
     }

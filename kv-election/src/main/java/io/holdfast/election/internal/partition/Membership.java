@@ -79,10 +79,9 @@ final class Membership<T> {
   /** Leaves the group. A member that cannot reach the store expires instead. */
   CompletableFuture<?> leave() {
     left = true;
-    if (joined == null
-        && request != null
-        && !request.cancel(false)
-        && !request.isCompletedExceptionally()) {
+    // A join that cannot be cancelled any more has created a member that must leave.
+    var joining = joined == null ? request : null;
+    if (joining != null && !joining.cancel(false) && !joining.isCompletedExceptionally()) {
       collect();
     }
     return joined == null

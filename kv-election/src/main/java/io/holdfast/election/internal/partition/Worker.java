@@ -1,5 +1,6 @@
 package io.holdfast.election.internal.partition;
 
+import static io.holdfast.kv.internal.Supervisor.REPLY_TIMEOUT;
 import static java.time.temporal.ChronoUnit.MILLIS;
 
 import io.holdfast.election.PartitionWorker;
@@ -173,9 +174,8 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private void findSuccessors() {
     PlanWatch.View view = share.view();
     long now = context.nanos();
-    if (view == null
-        || kept.isEmpty()
-        || (searchNanos != null && now - searchNanos < Supervisor.REPLY_TIMEOUT.toNanos())) {
+    boolean searching = searchNanos != null && now - searchNanos < REPLY_TIMEOUT.toNanos();
+    if (view == null || kept.isEmpty() || searching) {
       return;
     }
     searchNanos = now;

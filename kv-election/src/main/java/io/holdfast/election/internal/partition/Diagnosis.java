@@ -30,6 +30,9 @@ final class Diagnosis {
 
   private static final int NOTABLE_RESTARTS = 3;
 
+  private static final String CROWDED =
+      "%s has failing calls; its full pool recently kept each of %d partitions from its turn: %s";
+
   private final Instant now;
   private final List<Entry> entries = new ArrayList<>();
   private final Set<String> longAwaitedLocks = new HashSet<>();
@@ -50,6 +53,10 @@ final class Diagnosis {
           .all()
           .forEach(note -> notes.putIfAbsent(List.of(worker.member(), note.partition()), note));
       worker.of(Notes.Kind.SITTING_OUT).forEach(note -> workers.add(note.detail()));
+      var delayed = worker.of(Notes.Kind.DELAYED).map(Note::partition).toList();
+      if (!delayed.isEmpty()) {
+        workers.add(CROWDED.formatted(worker.member(), delayed.size(), String.join(", ", delayed)));
+      }
     } else if (LockKeys.isTicket(entry.key()) && entry.created().isBefore(now.minus(LONG))) {
       longAwaitedLocks.add(LockKeys.name(entry.key()));
     }

@@ -46,7 +46,9 @@ public record Notes(String set, String member, List<Note> all) {
     /** The task has been asked to stop, and is within its grace period. */
     STOPPING,
     /** The partition has left this worker's share, but no successor has queued for it. */
-    KEPT
+    KEPT,
+    /** The task works, but has recently waited long for a pool that also runs failing calls. */
+    DELAYED
   }
 
   /** A note on one partition, or on a worker if the partition is empty. The detail may be empty. */

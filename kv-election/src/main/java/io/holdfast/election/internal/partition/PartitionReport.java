@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasWorker whether a worker is the set's planner
  * @param partitions the assigned or owned partitions, sorted by name; none for spread jobs
- * @param troubledWorkers a clause on each worker that sits out or keeps restarting; it contains
- *     users' text, which may include secrets
+ * @param troubledWorkers a clause on each worker that sits out, keeps restarting, or has delayed
+ *     healthy partitions while others fail; it contains users' text, which may include secrets
  */
 public record PartitionReport(
     String bucket,

@@ -51,6 +51,9 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
 
   private int failures;
 
+  /** Until when a long wait for the pool is remembered; a failure is reported only later. */
+  private long delayedUntil;
+
   /** How long a long-running task must run to count as working. */
   private long provenNanos;
 
@@ -71,6 +74,7 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
     this.options = tasks.client.options();
     this.backoff = new CampaignBackoff(options);
     this.dueNanos = nanos();
+    this.delayedUntil = dueNanos;
     this.provenNanos = WorkerContext.longNanos(options);
   }
 
@@ -119,6 +123,11 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
 
   private synchronized boolean enter() {
     callNanos = nanos();
+    if (failures == 0
+        && hasSucceeded
+        && callNanos - dueNanos > WorkerContext.patienceNanos(options)) {
+      delayedUntil = callNanos + WorkerContext.memoryNanos(options);
+    }
     running = afterwards == null && execution.tryEnter();
     return running;
   }
@@ -198,8 +207,11 @@ final class PartitionRun implements TermRuns.Run, StoppableTask.Stop {
       return note(Notes.Kind.RETRYING, error);
     } else if (late) {
       return note(running ? Notes.Kind.SLOW : Notes.Kind.STARVED, "");
+    } else if (afterwards != null) {
+      return note(Notes.Kind.STOPPING, "");
     }
-    return afterwards == null ? Optional.empty() : note(Notes.Kind.STOPPING, "");
+    boolean delayed = failures == 0 && nanos() - delayedUntil < 0;
+    return delayed ? note(Notes.Kind.DELAYED, "") : Optional.empty();
   }
 
   private Optional<Notes.Note> note(Notes.Kind kind, String detail) {

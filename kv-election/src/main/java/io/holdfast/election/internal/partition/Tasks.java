@@ -29,6 +29,10 @@ final class Tasks {
   List<Notes.Note> notes() {
     var notes = new ArrayList<Notes.Note>();
     runs.values().forEach(run -> run.note().ifPresent(notes::add));
+    if (notes.stream().noneMatch(note -> note.kind() == Notes.Kind.RETRYING)) {
+      // A pool that is merely busy is no trouble.
+      notes.removeIf(note -> note.kind() == Notes.Kind.DELAYED);
+    }
     boolean allFailed = runs.values().stream().allMatch(PartitionRun::hasFailed);
     notes.addAll(outcomes.notes(allFailed && !runs.isEmpty()));
     return notes;

@@ -308,6 +308,32 @@ class WorkerHealthTest {
   }
 
   @Test
+  void shouldNameTheHealthyPartitionsThatWaitedForThePoolBeforeCallsFailed() {
+    timeout = ofSeconds(25);
+    var slow = Set.of("t0", "t1", "t2", "t3", "t4");
+    var worker = repeat(set().maxConcurrentCalls(4), tenant -> down && slow.contains(tenant));
+    pass(ofSeconds(10));
+
+    down = true;
+    pass(ofSeconds(80));
+
+    assertReported(worker, "7 partitions from its turn: t10, t11, t5, t6, t7, t8, t9");
+    pass(ofMinutes(5));
+    assertEquals(List.of(), report().troubledWorkers());
+    assertEquals(slow, troubles().keySet());
+  }
+
+  @Test
+  void shouldNotReportAPoolThatIsOnlyBusy() {
+    batches(set().maxConcurrentCalls(2), ofSeconds(5));
+
+    pass(ofMinutes(3));
+
+    assertEquals(12, successes.size());
+    assertNoProblem();
+  }
+
+  @Test
   void shouldReportAFailingPartitionAgainRightAfterARestart() {
     for (int life = 0; life < 2; life++) {
       repeat(set().as("pod", ofSeconds(30)), "t7"::equals);

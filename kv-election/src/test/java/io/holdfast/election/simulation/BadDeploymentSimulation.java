@@ -1,5 +1,7 @@
 package io.holdfast.election.simulation;
 
+import static java.util.function.Predicate.not;
+
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.partition.BlockingCalls;
@@ -53,6 +55,9 @@ final class BadDeploymentSimulation {
 
   /** Since when each worker that always fails has had partitions while another one succeeded. */
   private final Map<PartitionWorker, Duration> broken = new LinkedHashMap<>();
+
+  /** What each worker whose calls never return owned at the last check. */
+  private final Map<PartitionWorker, Set<String>> hanging = new LinkedHashMap<>();
 
   private Duration lastSuccess = Duration.ZERO;
   private boolean outage;
@@ -128,7 +133,7 @@ final class BadDeploymentSimulation {
 
   private void deployBadWorker() {
     Set<String> list = random.nextBoolean() ? partitions : some(0.6);
-    int harm = random.nextInt(6);
+    int harm = random.nextInt(7);
     world.trace().add("CHECKER", () -> "HARM " + harm + " with " + list);
     switch (harm) {
       case 0 ->
@@ -142,6 +147,11 @@ final class BadDeploymentSimulation {
       case 3 -> startUnstoppable(list);
       case 4 ->
           bad.add(new TaskProcess(list, some(0.7)::contains, upTo(MINUTE.multipliedBy(3))).client);
+      case 5 -> {
+        var process = new TaskProcess(list, some(0.5)::contains, Duration.ofDays(1));
+        bad.add(process.client);
+        hanging.put(process.worker, Set.of());
+      }
       default -> {
         var process = new TaskProcess(list, poisoned::contains, Duration.ZERO).client;
         bad.add(process);
@@ -243,6 +253,13 @@ final class BadDeploymentSimulation {
         worker.working.forEach(
             (partition, term) -> ran.compute(partition, (name, at) -> term.isLeader() ? now : at));
       }
+      // Without a failure to report, the product counts the time from each change of owner.
+      hanging.forEach(
+          (worker, before) ->
+              worker.owned().stream()
+                  .filter(not(before::contains))
+                  .forEach(name -> ran.put(name, now)));
+      hanging.replaceAll((worker, before) -> worker.owned());
       report().stream()
           .flatMap(set -> set.partitions().stream())
           .filter(row -> row.trouble() != null || row.state() == PartitionReport.State.UNOWNED)

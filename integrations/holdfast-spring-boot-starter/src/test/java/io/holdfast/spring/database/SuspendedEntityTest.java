@@ -10,8 +10,10 @@ import io.holdfast.spring.internal.transaction.OldEntities;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.LockModeType;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
@@ -86,6 +89,9 @@ class SuspendedEntityTest {
     var warned = OldEntities.class.getDeclaredField("WARNED");
     warned.setAccessible(true);
     ((Set<?>) warned.get(null)).clear();
+    var checks = OldEntities.class.getDeclaredField("LARGE_CHECKS");
+    checks.setAccessible(true);
+    ((Map<?, ?>) checks.get(null)).clear();
   }
 
   @AfterEach
@@ -182,6 +188,22 @@ class SuspendedEntityTest {
         });
 
     assertOneWarning(Basket.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 9, 1", "100, 10, 0", "50, 30, 1"})
+  void shouldScanALargeSessionOnlyInTheFirstCalls(int entities, int earlierCalls, int warnings) {
+    var names = IntStream.range(1, entities).mapToObj(i -> name + i).toList();
+    names.forEach(Bank::open);
+    CALLER.transaction(
+        () -> {
+          names.forEach(other -> ENTITIES.find(Account.class, other));
+          Account loaded = account();
+          IntStream.range(0, earlierCalls).forEach(call -> STOCK.requiresNew(() -> {}));
+          STOCK.requiresNew(() -> loaded.balance++);
+        });
+
+    assertEquals(warnings, log.count(Stock.class.getName()));
   }
 
   @Test

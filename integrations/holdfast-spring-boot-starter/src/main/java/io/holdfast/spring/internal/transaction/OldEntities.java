@@ -1,8 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
+import static org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer.UNFETCHED_PROPERTY;
+
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class OldEntities {
   private static final Logger log = LoggerFactory.getLogger(OldEntities.class);
   private static final Set<Method> WARNED = ConcurrentHashMap.newKeySet();
+
+  /** Bounds the cost for a batch that calls a locked method for each of its entities. */
+  private static final int LARGE_SESSION = 100;
+
+  private static final int MAX_LARGE_CHECKS = 10;
+  private static final Map<Method, Long> LARGE_CHECKS = new ConcurrentHashMap<>();
   private static final String ATTRIBUTE = OldEntities.class.getName();
   private static final String READ_BEFORE =
       "The lock of {} was taken after Hibernate had loaded {}. If the method changes such an"
@@ -43,7 +51,9 @@ public final class OldEntities {
 
   private record Property(EntityEntry entry, int index) {
     boolean isSame(@Nullable Object one, @Nullable Object other) {
-      return entry.getPersister().getPropertyTypes()[index].isSame(one, other);
+      // The marker of a lazy property that was never read is not of the property's type.
+      return one != UNFETCHED_PROPERTY
+          && entry.getPersister().getPropertyTypes()[index].isSame(one, other);
     }
   }
 
@@ -89,19 +99,21 @@ public final class OldEntities {
       if (thread.equals(Thread.currentThread())) {
         step.run();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       sessions.clear();
       log.debug("Cannot check the entities of {}", method, e);
     }
   }
 
   private void findSessions() {
-    var resources = new ArrayList<>(TransactionSynchronizationManager.getResourceMap().values());
+    var resources = new HashSet<>(TransactionSynchronizationManager.getResourceMap().values());
     // A transaction that is suspended already has unbound its session.
     ThreadTransaction.all().forEach(each -> resources.add(each.resource));
     for (Session session : FlushCheck.sessions(resources)) {
-      sessions.computeIfAbsent(
-          session, key -> unprotected(key).map(each -> each.getValue().getEntityName()).toList());
+      if (session.getStatistics().getEntityCount() < LARGE_SESSION
+          || LARGE_CHECKS.merge(method, 1L, Long::sum) <= MAX_LARGE_CHECKS) {
+        sessions.put(session, unprotected(session).map(e -> e.getValue().getEntityName()).toList());
+      }
     }
   }
 

@@ -133,7 +133,8 @@ final class BadDeploymentSimulation {
 
   private void deployBadWorker() {
     Set<String> list = random.nextBoolean() ? partitions : some(0.6);
-    int harm = random.nextInt(7);
+    // Pauses get two of the eight chances, because they cause most lost holds.
+    int harm = random.nextInt(8);
     world.trace().add("CHECKER", () -> "HARM " + harm + " with " + list);
     switch (harm) {
       case 0 ->

@@ -112,8 +112,10 @@ final class CandidacyHandle implements Candidacy {
   public void close() {
     try {
       Closing.await(loop::closeForCaller, closeTimeout);
-    } catch (TimeoutException | ExecutionException e) {
+    } catch (TimeoutException e) {
       log.warn("Closing the candidacy in election '{}' continues in the background", election());
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("unexpected failure while closing the candidacy", e);
     }
   }
 }

@@ -96,6 +96,7 @@ public record Notes(String set, String member, List<Note> all) {
   }
 
   Stream<Note> of(Kind... kinds) {
-    return all.stream().filter(note -> List.of(kinds).contains(note.kind));
+    List<Kind> wanted = List.of(kinds);
+    return all.stream().filter(note -> wanted.contains(note.kind));
   }
 }

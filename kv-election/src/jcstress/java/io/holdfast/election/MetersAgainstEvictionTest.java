@@ -1,7 +1,6 @@
 package io.holdfast.election;
 
-import io.holdfast.kv.Bytes;
-import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.election.internal.UsedMeters;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.CallingThreads;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -13,38 +12,49 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** Claim: an election that is used again while its meters are being removed has meters. */
+/** Claim: a name that two clients use while its meters are being removed has a live gauge. */
 @JCStressTest
-@Outcome(id = "1", expect = Expect.ACCEPTABLE, desc = "the new term is shown")
-@Outcome(expect = Expect.FORBIDDEN, desc = "the meters of a current term were removed")
+@Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "both users are shown")
+@Outcome(expect = Expect.FORBIDDEN, desc = "the gauge of a current user was removed or is stale")
 @State
 public class MetersAgainstEvictionTest {
-  private final CallingThreads threads = new CallingThreads();
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final Elections elections =
-      Elections.on(InMemoryStore.open(threads), LocksOptions.on(threads).meters(registry));
-  private final Leadership fifth;
+  private final LocksOptions options = LocksOptions.on(new CallingThreads()).meters(registry);
+  private final UsedMeters<String, String> first = client();
+  private final UsedMeters<String, String> second = client();
 
   public MetersAgainstEvictionTest() {
-    for (int i = 1; i < 5; i++) {
-      elections.election("e" + i).campaignAsync(Bytes.EMPTY).join().resignAsync();
+    for (int i = 0; i < 64; i++) {
+      first.use("e" + i, "user");
+      first.release("e" + i, "user");
     }
-    fifth = elections.election("e5").campaignAsync(Bytes.EMPTY).join();
+    first.use("last", "user");
+  }
+
+  private UsedMeters<String, String> client() {
+    return new UsedMeters<>(
+        options,
+        "name",
+        (meters, users) -> {
+          meters.gauge("users", "Users", Long::sum, users::size);
+          return "";
+        });
   }
 
   @Actor
   public void evict() {
-    fifth.resignAsync();
+    first.release("last", "user");
   }
 
   @Actor
   public void reuse() {
-    elections.election("e1").campaignAsync(Bytes.EMPTY);
+    second.use("e0", "user");
+    first.use("e0", "user");
   }
 
   @Arbiter
   public void end(I_Result result) {
-    var leading = registry.find("holdfast.election.leading").tag("election", "e1").longTaskTimer();
-    result.r1 = leading == null ? -1 : leading.activeTasks();
+    var users = registry.find("users").tag("name", "e0").gauge();
+    result.r1 = users == null ? -1 : (int) users.value();
   }
 }

@@ -9,8 +9,10 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.VirtualScheduler;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.internal.DefaultLongTaskTimer;
 import io.micrometer.core.instrument.search.Search;
@@ -23,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ElectionMetersTest {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -76,7 +80,7 @@ class ElectionMetersTest {
       get(get(elections.election("batch-" + i).campaignAsync(Bytes.EMPTY)).resignAsync());
       get(elections.election("read-" + i).leaderAsync());
     }
-    assertEquals(5 * ofOne, electionMeters(), "the last four can still be scraped");
+    assertEquals(65 * ofOne, electionMeters(), "the last 64 can still be scraped");
 
     time.advance(Duration.ofMinutes(6));
     assertEquals(ofOne, electionMeters());
@@ -116,6 +120,76 @@ class ElectionMetersTest {
     get(term.resignAsync());
     time.advance(Duration.ofMinutes(6));
     assertEquals(0, electionMeters());
+  }
+
+  @Test
+  void shouldCountTheLostTermsOfManyElections() {
+    for (int i = 0; i < 64; i++) {
+      get(elections.election("region-" + i).campaignAsync(Bytes.EMPTY));
+    }
+    get(store.deleteBucketAsync(Elections.BUCKET));
+    time.advance(TTL.multipliedBy(2));
+
+    var lost = registry.get("holdfast.election.lost").counters();
+    assertEquals(64, lost.stream().mapToDouble(Counter::count).sum());
+  }
+
+  @Test
+  void shouldShowTheCandidaciesOfAllClientsUntilTheLastCloses() {
+    var second = Elections.on(store, options("second").meters(registry));
+    get(get(election.campaignAsync(Bytes.EMPTY)).resignAsync());
+    var term = get(second.election("scheduler").campaignAsync(Bytes.EMPTY));
+    time.advance(Duration.ofMinutes(6));
+    assertEquals((double) term.epoch().revision(), epoch());
+
+    election.runWhileLeader(Bytes.EMPTY, its -> {}, RunPolicy.DEFAULT);
+    second.election("scheduler").runWhileLeader(Bytes.EMPTY, its -> {}, RunPolicy.DEFAULT);
+    time.advance(Duration.ofSeconds(1));
+    assertEquals(2, campaigning());
+
+    get(elections.drainAsync(Duration.ZERO));
+    elections.close();
+    assertEquals(1, campaigning());
+
+    get(second.drainAsync(Duration.ZERO));
+    second.close();
+    assertNull(registry.find("holdfast.election.candidacies").gauge());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"holdfast.election.", "holdfast.election.leading", "holdfast.election.ca"})
+  void shouldKeepTheMetersThatAFilterGivesToSeveralElections(String filtered) {
+    MeterFilter ignoring = MeterFilter.ignoreTags("election");
+    registry
+        .config()
+        .meterFilter(
+            new MeterFilter() {
+              @Override
+              public Meter.Id map(Meter.Id id) {
+                return id.getName().startsWith(filtered) ? ignoring.map(id) : id;
+              }
+            });
+    get(get(elections.election("batch").campaignAsync(Bytes.EMPTY)).resignAsync());
+    var term = get(election.campaignAsync(Bytes.EMPTY));
+    var candidacy = election.runWhileLeader(Bytes.EMPTY, its -> {}, RunPolicy.DEFAULT);
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(1, leading());
+    assertEquals(1, campaigning());
+
+    get(candidacy.closeAsync());
+    get(term.resignAsync());
+    time.advance(Duration.ofMinutes(6));
+    assertEquals(
+        0, Search.in(registry).name(n -> n.startsWith("holdfast.election.")).meters().size());
+  }
+
+  private double campaigning() {
+    return registry
+        .get("holdfast.election.candidacies")
+        .tag("state", "campaigning")
+        .gauge()
+        .value();
   }
 
   private int electionMeters() {

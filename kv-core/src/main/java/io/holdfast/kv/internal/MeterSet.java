@@ -86,6 +86,11 @@ public final class MeterSet {
     return meter;
   }
 
+  /** Returns the meters in the order of their registration. */
+  public List<Meter> meters() {
+    return List.copyOf(registered);
+  }
+
   /** Removes the gauges. The other meters stay, because a successor continues their totals. */
   public void removeGauges() {
     var gauges = registered.stream().filter(Gauge.class::isInstance).toList();

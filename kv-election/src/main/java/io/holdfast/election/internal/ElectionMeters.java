@@ -60,7 +60,8 @@ final class ElectionMeters implements ElectionListener {
     final LongTaskTimer leading;
     final AtomicLong epoch = new AtomicLong();
 
-    OfElection(MeterSet meters, Set<Object> users) {
+    OfElection(SharedMeters shared, Set<Object> users) {
+      MeterSet meters = shared.set;
       campaigns =
           MeterSet.each(
               Outcome.values(),
@@ -74,15 +75,17 @@ final class ElectionMeters implements ElectionListener {
               "Terms that ended by loss, not by resignation",
               false);
       leading = meters.longTaskTimer("holdfast.election.leading", "Active terms of this process");
-      meters.gauge(
+      shared.gauge(
           "holdfast.election.epoch",
           "Revision in the epoch of this process's newest term; 0: none yet",
+          Math::max,
           epoch::get);
       STATE_TAGS.forEach(
           (type, tag) ->
-              meters.gauge(
+              shared.gauge(
                   "holdfast.election.candidacies",
                   "Candidacies of this process by state",
+                  Long::sum,
                   () -> users.stream().filter(user -> isIn(type, user)).count(),
                   "state",
                   tag));

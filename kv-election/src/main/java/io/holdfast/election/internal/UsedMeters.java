@@ -1,6 +1,5 @@
 package io.holdfast.election.internal;
 
-import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
@@ -22,33 +20,26 @@ import java.util.function.BiFunction;
  * @param <M> the meters of a name
  */
 public final class UsedMeters<U, M> {
-  /** The last few unused names stay this long, so that their last events can be scraped. */
+  /** The last unused names stay this long, so that their last events can be scraped. */
   private static final Duration RETENTION = Duration.ofMinutes(5);
 
-  private static final int MAX_UNUSED = 4;
-
-  /** How many clients have each name. A registry gives them all the same meters. */
-  private static final Map<MeterRegistry, Map<String, Integer>> CLIENTS = new WeakHashMap<>();
+  private static final int MAX_UNUSED = 64;
 
   private final class Entry {
     final Set<U> users = ConcurrentHashMap.newKeySet();
-    final MeterSet set;
+    final SharedMeters shared;
     final M meters;
 
     Entry(String name) {
-      set = new MeterSet(registry, tag, name);
-      synchronized (clients) {
-        meters = register.apply(set, users);
-        clients.merge(tag + '=' + name, 1, Integer::sum);
-      }
+      shared = new SharedMeters(registry, tag, name);
+      meters = shared.register(each -> register.apply(each, users));
     }
   }
 
   private final MeterRegistry registry;
   private final Scheduler scheduler;
   private final String tag;
-  private final BiFunction<MeterSet, Set<U>, M> register;
-  private final Map<String, Integer> clients;
+  private final BiFunction<SharedMeters, Set<U>, M> register;
   private final Map<String, Entry> entries = new HashMap<>();
   private final Map<String, Scheduler.Cancellation> unused = new LinkedHashMap<>();
 
@@ -58,14 +49,12 @@ public final class UsedMeters<U, M> {
    * @param tag the tag whose value is the name
    * @param register registers the meters of a name, given a live view of its users
    */
-  public UsedMeters(LocksOptions options, String tag, BiFunction<MeterSet, Set<U>, M> register) {
+  public UsedMeters(
+      LocksOptions options, String tag, BiFunction<SharedMeters, Set<U>, M> register) {
     this.registry = options.meters().orElseThrow();
     this.scheduler = options.scheduler();
     this.tag = tag;
     this.register = register;
-    synchronized (CLIENTS) {
-      this.clients = CLIENTS.computeIfAbsent(registry, key -> new HashMap<>());
-    }
   }
 
   public synchronized M use(String name, U user) {
@@ -93,26 +82,13 @@ public final class UsedMeters<U, M> {
   private synchronized void evict(String name) {
     if (unused.containsKey(name)) {
       unused.remove(name).cancel();
-      leave(name, entries.remove(name).set::removeAll);
-    }
-  }
-
-  private void leave(String name, Runnable ifLast) {
-    synchronized (clients) {
-      if (clients.merge(tag + '=' + name, -1, (count, less) -> count == 1 ? null : count + less)
-          == null) {
-        ifLast.run();
-      }
+      entries.remove(name).shared.leave(false);
     }
   }
 
   /** Removes the gauges. The other meters stay, because a later client continues their totals. */
   public synchronized void close() {
-    entries.forEach(
-        (name, entry) -> {
-          entry.set.removeGauges();
-          leave(name, () -> {});
-        });
+    entries.values().forEach(entry -> entry.shared.leave(true));
     unused.values().forEach(Scheduler.Cancellation::cancel);
     unused.clear();
     entries.clear();

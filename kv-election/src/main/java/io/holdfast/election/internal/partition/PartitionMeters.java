@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.election.Leadership;
+import io.holdfast.election.internal.SharedMeters;
 import io.holdfast.election.internal.UsedMeters;
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LocksOptions;
@@ -23,14 +24,17 @@ final class PartitionMeters implements WorkerListener {
     return new PartitionMeters(options);
   }
 
-  private static OfSet register(MeterSet meters, Set<Worker> workers) {
-    meters.gauge(
+  private static OfSet register(SharedMeters shared, Set<Worker> workers) {
+    MeterSet meters = shared.set;
+    shared.gauge(
         "holdfast.partitions.assigned",
         "Partitions assigned to this process",
+        Long::sum,
         () -> workers.stream().mapToInt(Worker::assigned).sum());
-    meters.gauge(
+    shared.gauge(
         "holdfast.partitions.owned",
         "Partitions that this process owns",
+        Long::sum,
         () -> workers.stream().mapToInt(worker -> worker.owned().size()).sum());
     return new OfSet(
         meters.counter("holdfast.partitions.acquired", "Ownerships that began"),

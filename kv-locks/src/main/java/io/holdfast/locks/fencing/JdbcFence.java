@@ -114,8 +114,12 @@ public final class JdbcFence {
         return true;
       }
     }
+    // With that setting, an update that stores the same values seems to have missed its row.
+    String hint = write.isMySql() ? ", or remove useAffectedRows=true if the JDBC URL has it" : "";
     throw new SQLTransactionRollbackException(
-        write.describe() + " was changed concurrently on every attempt: retry the transaction",
+        write.describe()
+            + " was changed concurrently on every attempt: retry the transaction"
+            + hint,
         "40001");
   }
 

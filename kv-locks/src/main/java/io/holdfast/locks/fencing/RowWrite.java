@@ -66,6 +66,10 @@ final class RowWrite {
     return token;
   }
 
+  boolean isMySql() throws SQLException {
+    return Dialect.of(connection) == Dialect.MYSQL;
+  }
+
   String describe() {
     return names.table + " " + row;
   }

@@ -2,6 +2,8 @@ package io.holdfast.spring.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bytes;
@@ -13,10 +15,12 @@ import io.holdfast.locks.fencing.StaleTokenException;
 import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.spring.CurrentTransaction;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import reactor.core.publisher.Mono;
 
@@ -142,7 +147,7 @@ class BucketsTest {
   }
 
   @Test
-  void shouldFenceARepeatedPollWithTwoStatements() throws Exception {
+  void shouldFenceARepeatedPollWithFewStatements() throws Exception {
     var statements = new AtomicInteger();
     try (Hold hold = newer.mutex("poll").acquire(WAIT);
         var real = Bank.SQL.getDataSource().getConnection()) {
@@ -163,11 +168,56 @@ class BucketsTest {
         real.commit();
       }
 
-      assertEquals(2, statements.get());
+      assertEquals(Bank.MARIADB ? 3 : 2, statements.get());
       writeAsOldInstance("poll", shift(hold.token(), 1));
       assertThrows(
           StaleTokenException.class,
           () -> FenceRows.of(hold).admit(real, hold.token(), WAIT, false));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "id BIGINT AUTO_INCREMENT PRIMARY KEY, "})
+  void shouldFenceSideBySideInATableWhoseResourceIsOnlyUnique(String id) throws Exception {
+    assumeTrue(Bank.MARIADB);
+    Bank.SQL.execute("CREATE OR REPLACE DATABASE other_fence");
+    try (var first = DriverManager.getConnection(Bank.JDBC_URL);
+        var second = DriverManager.getConnection(Bank.JDBC_URL)) {
+      Bank.SQL.execute(
+          "CREATE TABLE other_fence.holdfast_fence (%sresource VARBINARY(800) NOT NULL UNIQUE, fence VARCHAR(39) NOT NULL)"
+              .formatted(id));
+      for (Connection connection : List.of(first, second)) {
+        connection.setCatalog("other_fence");
+        connection.setAutoCommit(false);
+      }
+      var a = new FenceRows("a", "newer", false);
+      var b = new FenceRows("b", "newer", false);
+      var token = new FencingToken(1, 2);
+      var wait = Duration.ofSeconds(1);
+      a.admit(first, token, wait, false);
+      b.admit(first, token, wait, false);
+      first.commit();
+
+      a.admit(first, token, wait, false);
+      b.admit(second, token, wait, false);
+      assertThrows(StaleTokenException.class, () -> a.admit(first, shift(token, -1), wait, false));
+    } finally {
+      Bank.SQL.execute("DROP DATABASE other_fence");
+    }
+  }
+
+  @Test
+  void shouldNameTheDriverSettingThatHidesAnUnchangedRow() throws Exception {
+    assumeTrue(Bank.MARIADB);
+    var settings = new Properties();
+    settings.setProperty("useAffectedRows", "true");
+    try (var connection = DriverManager.getConnection(Bank.JDBC_URL, settings)) {
+      connection.setAutoCommit(false);
+      var failure =
+          assertThrows(
+              SQLException.class,
+              () -> FenceTable.admit(connection, "affected", new FencingToken(1, 1)));
+      assertTrue(failure.getMessage().contains("useAffectedRows=true"), failure.getMessage());
     }
   }
 

@@ -28,20 +28,22 @@ record SameBucketUpdate(
               + " WHERE holdfast_fence.fence BETWEEN ? AND EXCLUDED.fence";
       return execute(upsert, rows.name(), token, oldest()) == 1;
     }
+    return update(rows.name());
+  }
+
+  private boolean update(String row) throws SQLException {
     String update =
         "UPDATE holdfast_fence SET fence = ? WHERE %s = ? AND fence BETWEEN ? AND ?"
             .formatted(product.equals("Oracle") ? "\"RESOURCE\"" : "resource");
-    return execute(update, token, rows.name(), oldest(), token) == 1;
+    return execute(update, token, row, oldest(), token) == 1;
   }
 
   /** Returns whether both rows now have the token. MySQL would lock the gap of a missing row. */
   boolean ofBothRows() throws SQLException {
     String lock = INSERT + ", (?, ?) ON DUPLICATE KEY UPDATE resource = resource";
     execute(lock, rows.name(), FenceRows.NONE, rows.own(), FenceRows.NONE);
-    String update =
-        "UPDATE holdfast_fence FORCE INDEX (PRIMARY) SET fence = ?"
-            + " WHERE resource IN (?, ?) AND fence BETWEEN ? AND ?";
-    return execute(update, token, rows.name(), rows.own(), oldest(), token) == 2;
+    // For one statement with both names, the optimizer may scan, and so lock, a small table.
+    return update(rows.name()) && update(rows.own());
   }
 
   private FencingToken oldest() {

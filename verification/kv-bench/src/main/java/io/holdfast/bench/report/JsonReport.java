@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Prints one JSON object per line: first the settings, then one per row and server. */
@@ -67,7 +68,8 @@ public final class JsonReport implements Report {
       fields.put("rounds", summary.rounds());
     }
     if (row.headlines().contains(figure)) {
-      row.ratio(figure, server).ifPresent(ratio -> fields.put("oursByThis", ratio.rounds()));
+      row.ratio(server, each -> Optional.ofNullable(each.figures().get(figure)))
+          .ifPresent(ratio -> fields.put("oursByThis", ratio.rounds()));
     }
     return fields;
   }

@@ -6,6 +6,7 @@ import io.holdfast.bench.machine.DiskBaseline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * All servers' results for one row, measured in interleaved rounds.
@@ -36,11 +37,16 @@ public record RowReport(Row row, DiskBaseline.Sample disk, List<ServerResult> se
    * first server itself, a missing value or a zero divisor.
    */
   public Optional<Summary> ratio(Metric figure, ServerResult other) {
+    return ratio(other, server -> server.figure(figure));
+  }
+
+  Optional<Summary> ratio(ServerResult other, Function<ServerResult, Optional<Summary>> figure) {
     ServerResult ours = servers.get(0);
     return ours.equals(other)
         ? Optional.empty()
-        : ours.figure(figure)
-            .flatMap(mine -> other.figure(figure).map(theirs -> mine.dividedBy(theirs)))
+        : figure
+            .apply(ours)
+            .flatMap(mine -> figure.apply(other).map(theirs -> mine.dividedBy(theirs)))
             .filter(ratio -> ratio.rounds().stream().allMatch(Double::isFinite));
   }
 

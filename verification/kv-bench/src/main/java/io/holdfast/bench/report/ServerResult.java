@@ -23,7 +23,7 @@ public record ServerResult(
     Map<Metric, Summary> figures,
     Optional<String> firstError) {
 
-  /** The fewest samples from which a p99 is reported. A p99.9 needs ten times as many. */
+  /** The fewest samples from which a table shows a p99. A p99.9 needs ten times as many. */
   public static final int P99_SAMPLES = 5_000;
 
   /** Aggregates the results of several rounds. */
@@ -58,18 +58,20 @@ public record ServerResult(
       return;
     }
     figures.put(Metric.SAMPLES, new Summary(List.of((double) samples)));
-    figures.compute(Metric.P99, (p99, old) -> samples < P99_SAMPLES ? null : micros(all, 99));
-    figures.compute(
-        Metric.P999, (p999, old) -> samples < 10 * P99_SAMPLES ? null : micros(all, 99.9));
+    figures.put(Metric.P99, micros(all, 99));
+    figures.put(Metric.P999, micros(all, 99.9));
   }
 
   private static Summary micros(Histogram nanos, double percentile) {
     return new Summary(List.of(nanos.getValueAtPercentile(percentile) / 1e3));
   }
 
-  /** Returns a metric across all rounds, or empty if it was not measured. */
+  /** Returns a metric across all rounds, or empty if it was not measured or has too few samples. */
   public Optional<Summary> figure(Metric figure) {
-    return Optional.ofNullable(figures.get(figure));
+    int needed = figure == Metric.P99 ? P99_SAMPLES : figure == Metric.P999 ? 10 * P99_SAMPLES : 0;
+    Summary samples = figures.get(Metric.SAMPLES);
+    return Optional.ofNullable(figures.get(figure))
+        .filter(value -> samples == null || samples.median() >= needed);
   }
 
   /** Returns the total number of failed operations. */

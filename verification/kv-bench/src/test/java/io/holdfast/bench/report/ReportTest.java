@@ -2,6 +2,7 @@ package io.holdfast.bench.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.bench.load.Metric;
 import io.holdfast.bench.load.RoundResult;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -94,6 +96,28 @@ class ReportTest {
   @Test
   void shouldPrintJsonForScripts() throws IOException {
     assertPrints("bench.json", JsonReport::new);
+  }
+
+  @Test
+  void shouldPrintThePercentilesOfFewSamplesOnlyAsJson() {
+    var latencies = new Histogram(3);
+    latencies.recordValueWithCount(777, 10);
+    var rounds = List.of(new RoundResult(Map.of(), Optional.empty(), Optional.of(latencies)));
+    var row =
+        new RowReport(
+            new Row(Workload.WATCH, 1, 1),
+            PUT.disk(),
+            List.of(
+                ServerResult.of("holdfast", Durability.FSYNC, rounds),
+                ServerResult.of("nats", Durability.FSYNC, rounds)));
+    var json = new StringWriter();
+    new JsonReport(new PrintWriter(json)).row(row);
+
+    for (String field : List.of("\"p99\":", "\"p999\":", "\"oursByThis\":")) {
+      assertTrue(json.toString().contains(field), field + " in " + json);
+    }
+    assertFalse(row.ratio(Metric.P99, row.servers().get(1)).isPresent());
+    assertFalse(row.servers().get(0).figure(Metric.P999).isPresent());
   }
 
   @Test

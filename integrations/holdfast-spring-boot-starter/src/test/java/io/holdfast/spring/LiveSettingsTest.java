@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigWriter;
@@ -11,6 +12,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import jakarta.annotation.PostConstruct;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,15 +30,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.convert.ConversionService;
 
 @Timeout(60)
@@ -276,6 +281,242 @@ class LiveSettingsTest {
       Applications.await("the default", () -> limits.getMaxParallel() == 8);
       awaitRestartKeys(kept.toArray(String[]::new));
       assertEquals(kept.size(), log.count("needs a restart"));
+    }
+  }
+
+  @ConfigurationProperties("export")
+  static class Export {
+    private volatile int threads;
+    private volatile int batch = 10;
+    private volatile Duration timeout = Duration.ZERO;
+
+    @PostConstruct
+    void fillIn() {
+      threads = threads == 0 ? 4 : threads;
+      timeout = timeout.isZero() ? Duration.ofSeconds(3) : timeout;
+    }
+
+    public int getThreads() {
+      return threads;
+    }
+
+    public void setThreads(int threads) {
+      this.threads = threads;
+    }
+
+    public int getBatch() {
+      return batch;
+    }
+
+    public void setBatch(int batch) {
+      this.batch = batch;
+    }
+
+    public Duration getTimeout() {
+      return timeout;
+    }
+
+    public void setTimeout(Duration timeout) {
+      this.timeout = timeout;
+    }
+  }
+
+  @ConfigurationProperties("audit")
+  static class Audit {
+    @Value("true")
+    private volatile boolean enabled;
+
+    private volatile int days;
+
+    public int getDays() {
+      return days;
+    }
+
+    public void setDays(int days) {
+      this.days = days;
+    }
+
+    public boolean isEnabled() {
+      return enabled;
+    }
+
+    public void setEnabled(boolean enabled) {
+      this.enabled = enabled;
+    }
+  }
+
+  @ConfigurationProperties("retry")
+  static class Retry {
+    private volatile int count;
+
+    public int getCount() {
+      return count;
+    }
+
+    public void setCount(int count) {
+      this.count = count;
+    }
+  }
+
+  @EnableConfigurationProperties({Export.class, Audit.class, Retry.class})
+  static class Initialized {}
+
+  @Import(Initialized.class)
+  static class InitializedAndRebinding extends Rebinding {}
+
+  /** Spring Cloud 5.1 restores the defaults itself, and 4.3 does not. */
+  @Test
+  void shouldRestoreOnlyTheDefaultsThatInitializationCannotChange() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var context = start(InitializedAndRebinding.class)) {
+      var changes = new Semaphore(0);
+      context.addApplicationListener(ApplicationListener.forPayload(event -> changes.release()));
+      writer
+          .edit()
+          .put("export.threads", 16)
+          .put("export.timeout", "9s")
+          .put("export.batch", 20)
+          .put("audit.enabled", false)
+          .put("retry.count", 3)
+          .commit();
+      changes.acquire();
+      writer.rollBack(good);
+      Applications.await("a true default of 0", () -> context.getBean(Retry.class).getCount() == 0);
+      changes.acquire();
+
+      Export export = context.getBean(Export.class);
+      Applications.await("a positive default", () -> export.getBatch() == 10);
+      var kept = new ArrayList<String>();
+      if (!context.getBean(Audit.class).isEnabled()) {
+        kept.add("audit.enabled");
+      }
+      if (export.getThreads() != 4) {
+        kept.addAll(List.of("export.threads", "export.timeout"));
+        assertEquals(16, export.getThreads());
+        assertEquals(Duration.ofSeconds(9), export.getTimeout());
+      }
+      awaitRestartKeys(kept.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void shouldNeedNoRestartAfterTheRollbackOfAChangeThatABeanNeverSaw() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    var context = start(Initialized.class);
+    try (context) {
+      writer.edit().put("audit.days", 3).commit();
+      awaitRestartKeys("audit.days");
+      writer.rollBack(good);
+      awaitRestartKeys();
+    }
+  }
+
+  /** Has no {@code equals}, and hides its value. */
+  public static final class Secret {
+    public Secret(String value) {}
+
+    @Override
+    public String toString() {
+      return "****";
+    }
+  }
+
+  @ConfigurationProperties("pay")
+  record Pay(Secret key, @Name("default") String provider, Duration timeout) {}
+
+  @EnableConfigurationProperties(Pay.class)
+  static class Paying extends Rebinding {}
+
+  @Test
+  void shouldReportTheHiddenAndRenamedComponentsOfARecord() throws Exception {
+    long good = writer.edit().put("pay.key", "old").put("pay.timeout", "1s").commit();
+    var context = start(Paying.class);
+    try (context) {
+      writer
+          .edit()
+          .put("pay.key", "new")
+          .put("pay.default", "new")
+          .put("pay.timeout", "1000ms")
+          .put("pay.mistyped", 1)
+          .commit();
+      awaitRestartKeys("pay.default", "pay.key");
+      writer.rollBack(good);
+      awaitRestartKeys();
+    }
+  }
+
+  @Test
+  void shouldRefuseAStagedDeletionAlsoAfterARestart(@TempDir Path copies) throws Exception {
+    writer.edit().delete("mail.port").put("SMTP", 25).commit();
+    String[] properties = {"mail.port=${SMTP}", "holdfast.config.local-copy-dir=" + copies};
+    start(Mailing.class, properties).close();
+    Rollout.on(bucket).stage(writer.edit().delete("SMTP"), Audience.percent(100));
+    var context = start(Mailing.class, properties);
+    try (context) {
+      awaitRefusal();
+    }
+  }
+
+  @Test
+  void shouldRefuseAStagedDeletionAtAFirstStart() throws Exception {
+    writer.edit().put("mail.port", "${SMTP}").put("SMTP", 25).commit();
+    Rollout.on(bucket).stage(writer.edit().delete("SMTP"), Audience.percent(100));
+    var context = start(Mailing.class);
+    try (context) {
+      awaitRefusal();
+    }
+  }
+
+  private void awaitRefusal() throws Exception {
+    var change = Rollout.on(bucket).staged().orElseThrow();
+    Eventually.until(
+        Duration.ofSeconds(20),
+        "the refusal",
+        () -> !Fleet.of(node.store(), "shop").refusalsOf(change).isEmpty());
+  }
+
+  @Test
+  void shouldRestoreTheLevelsOfTheRootAndOfAGroupsMembers() throws Exception {
+    Logger root = Logger.getLogger("");
+    Logger byProperty = Logger.getLogger("shop.x");
+    Logger byCode = Logger.getLogger("shop.y");
+    long good = writer.edit().put("mail.port", 26).commit();
+    var context =
+        start(Mailing.class, "logging.group.pair=shop.x,shop.y", "logging.level.shop.x=error");
+    Level before = root.getLevel();
+    try (context) {
+      root.setLevel(Level.WARNING);
+      byCode.setLevel(Level.OFF);
+      writer.edit().put("logging.level.root", "error").put("logging.level.pair", "debug").commit();
+      Applications.await("the change", () -> Level.SEVERE.equals(root.getLevel()));
+      assertEquals(Level.FINE, byCode.getLevel());
+
+      writer.rollBack(good);
+      Applications.await("the root's level", () -> Level.WARNING.equals(root.getLevel()));
+      assertEquals(Level.SEVERE, byProperty.getLevel());
+      assertEquals(Level.OFF, byCode.getLevel());
+    } finally {
+      root.setLevel(before);
+    }
+  }
+
+  @Test
+  void shouldReportADeletedLevelThatHidTheLoggingFilesAtStartup(@TempDir Path directory)
+      throws Exception {
+    Path file = directory.resolve("logging.properties");
+    Files.writeString(file, "shop.z.level=WARNING");
+    Logger logger = Logger.getLogger("shop.z");
+    writer.edit().put("logging.level.shop.z", "debug").commit();
+    var context = start(Mailing.class, "logging.config=" + file);
+    try (context) {
+      writer.edit().put("logging.level.shop.z", "error").commit();
+      Applications.await("the change", () -> Level.SEVERE.equals(logger.getLevel()));
+      writer.edit().delete("logging.level.shop.z").commit();
+      awaitRestartKeys("logging.level.shop.z");
+      assertNull(logger.getLevel());
+
+      writer.edit().put("logging.level.shop.z", "warn").commit();
+      awaitRestartKeys();
     }
   }
 }

@@ -33,6 +33,12 @@ final class CheckedImport {
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
   private final UnappliedKeys unapplied;
+  private final LogLevels logLevels;
+  private final Set<String> unknownLevels = new TreeSet<>();
+
+  /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
+  private boolean incomplete;
+
   private Map<String, Object> applied = Map.of();
   private Map<String, Object> seen = Map.of();
 
@@ -40,11 +46,13 @@ final class CheckedImport {
       BucketImport imported,
       ConfigView view,
       SettingsCheck check,
+      LogLevels logLevels,
       ConfigurableApplicationContext context,
       @Nullable File directory) {
     this.imported = imported;
     this.view = view;
     this.check = check;
+    this.logLevels = logLevels;
     this.context = context;
     this.unapplied = new UnappliedKeys(imported.bucket, check, context.getBeanFactory());
     this.saved =
@@ -63,11 +71,12 @@ final class CheckedImport {
     var problems = check.problems(imported, values);
     Optional<Map<String, Object>> substitute =
         problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet());
-    if (substitute.isPresent()) {
-      report(problems, view.revision());
-    }
     // Without a substitute, Spring reports the failure itself.
     apply(substitute.orElse(values));
+    if (substitute.isPresent()) {
+      incomplete = saved == null || !saved.read().equals(substitute);
+      report(problems, view.revision());
+    }
     if (problems.isEmpty() && saved != null && view.state() != ConfigView.State.LOADING) {
       saved.write(values);
     }
@@ -111,18 +120,36 @@ final class CheckedImport {
     if (!problems.isEmpty()) {
       return;
     }
+    Map<String, String> levelsBefore = logLevels.properties();
+    unapplied.beforeChange(applied.keySet());
+    unapplied.beforeChange(values.keySet());
     Set<String> changed = apply(values);
+    incomplete = false;
     if (saved != null) {
       saved.write(values);
     }
     warnIfShadowed(changed);
-    changed.forEach(key -> LogLevels.apply(key, context));
+    unknownLevels.removeAll(changed);
+    for (String key : changed) {
+      if (!logLevels.apply(key, !values.containsKey(key), levelsBefore)) {
+        unknownLevels.add(key);
+        log.warn(
+            "'{}' is no longer set in bucket '{}', but the level without it needs a restart",
+            key,
+            bucket());
+      }
+    }
     if (!changed.isEmpty()) {
       Runnable refresh = () -> context.publishEvent(new ConfigChangedEvent(bucket(), changed));
       var deleted = new TreeSet<>(changed);
       deleted.removeAll(values.keySet());
-      unapplied.around(changed, deleted, refresh, ((DefaultConfigView) view)::reportNeedRestart);
+      unapplied.around(changed, deleted, refresh, this::reportNeedRestart);
     }
+  }
+
+  private void reportNeedRestart(List<String> ofBeans) {
+    var keys = Stream.concat(ofBeans.stream(), unknownLevels.stream()).distinct().sorted();
+    ((DefaultConfigView) view).reportNeedRestart(keys.toList());
   }
 
   private Set<String> apply(Map<String, Object> values) {
@@ -143,7 +170,8 @@ final class CheckedImport {
           rejections.put(target.prefix().toString(), rejection);
           // A rollout is judged by the names of the rejections, so name its other keys too.
           for (String key : check.placeholders(imported, seen, target)) {
-            if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
+            if (!target.reads(key)
+                && (incomplete || !Objects.equals(seen.get(key), applied.get(key)))) {
               rejections.putIfAbsent(key, rejection);
             }
           }

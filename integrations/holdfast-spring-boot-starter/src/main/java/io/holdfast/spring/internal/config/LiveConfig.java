@@ -103,9 +103,10 @@ public final class LiveConfig
       }
     }
     var check = new SettingsCheck(context);
+    var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
-      var gate = new CheckedImport(imported, view, check, context, settings.localCopyDir());
+      var gate = new CheckedImport(imported, view, check, levels, context, settings.localCopyDir());
       gate.load(imported.values(environment));
       checked.add(gate);
       view.onChange(">", diff -> updateSoon(gate));

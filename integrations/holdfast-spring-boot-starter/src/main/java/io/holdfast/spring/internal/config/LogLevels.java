@@ -1,39 +1,88 @@
 package io.holdfast.spring.internal.config;
 
+import static org.springframework.boot.logging.LoggingSystem.ROOT_LOGGER_NAME;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration.ConfigurationScope;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContext;
 
-/** Applies changes of {@code logging.level.*}, which Spring Boot reads only at start-up. */
+/**
+ * Applies changes of {@code logging.level.*}, which Spring Boot reads only at start-up. Used by one
+ * thread at a time.
+ */
 final class LogLevels {
   private static final Logger log = LoggerFactory.getLogger(LogLevels.class);
   private static final String PREFIX = "logging.level.";
+  private static final String EXTENSIONS = ".xml .properties .yaml .yml .json";
+  private static final String SOURCES =
+      "logging.config logback.configurationFile log4j2.configurationFile log4j.configurationFile debug trace";
 
-  private LogLevels() {}
+  private final ApplicationContext context;
 
-  /** Does nothing for any other key. */
-  static void apply(String key, ApplicationContext context) {
+  /** The level of each changed logger without any property; empty if it inherits one. */
+  private final Map<String, Optional<LogLevel>> original = new HashMap<>();
+
+  /** The loggers whose original level a property replaced before it could be read. */
+  private final Set<String> overwritten = new HashSet<>();
+
+  LogLevels(ApplicationContext context) {
+    this.context = context;
+  }
+
+  /** Returns the levels in the environment by logger, as Spring Boot applies them at start-up. */
+  Map<String, String> properties() {
+    var levels = new HashMap<String, String>();
+    try {
+      Binder.get(context.getEnvironment())
+          .bind("logging.level", Bindable.mapOf(String.class, String.class))
+          .orElse(Map.of())
+          .forEach((name, text) -> loggers(name).forEach(each -> levels.put(each, text)));
+    } catch (BindException e) {
+      log.debug("Cannot read the log levels", e);
+    }
+    return levels;
+  }
+
+  /**
+   * Applies a changed key, if it is a log level. Returns false if a level had to be guessed.
+   *
+   * @param before the {@link #properties} before the change
+   */
+  boolean apply(String key, boolean deleted, Map<String, String> before) {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfUnique();
     if (system == null || !key.startsWith(PREFIX)) {
-      return;
+      return true;
     }
     String name = key.substring(PREFIX.length());
-    LoggerGroups groups = context.getBeanProvider(LoggerGroups.class).getIfUnique();
-    LoggerGroup group = groups == null ? null : groups.get(name);
+    boolean guessed = false;
     try {
       LogLevel level = parse(context.getEnvironment().getProperty(key));
-      if (group != null && group.hasMembers()) {
-        group.configureLogLevel(level, system::setLogLevel);
-      } else if (name.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME)) {
-        system.setLogLevel(null, level == null ? LogLevel.INFO : level);
-      } else {
-        system.setLogLevel(name, level);
+      Optional.ofNullable(group(name))
+          .ifPresent(group -> group.configureLogLevel(level, (member, its) -> {}));
+      Map<String, String> after = properties();
+      for (String logger : loggers(name)) {
+        var own = original.computeIfAbsent(logger, first -> read(system, logger, before));
+        LogLevel next = deleted || level == null ? parse(after.get(logger)) : level;
+        guessed |= next == null && overwritten.contains(logger);
+        LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
+        system.setLogLevel(logger, next == null ? otherwise : next);
       }
     } catch (IllegalArgumentException e) {
       log.warn(
@@ -41,6 +90,46 @@ final class LogLevels {
           key,
           e.getMessage());
     }
+    return !(guessed && hasOwnConfiguration());
+  }
+
+  private Optional<LogLevel> read(LoggingSystem system, String logger, Map<String, String> before) {
+    // With java.util.logging, only the list has the root under this name.
+    Optional<LogLevel> level =
+        system.getLoggerConfigurations().stream()
+            .filter(each -> each.getName().equals(logger))
+            .findFirst()
+            .map(each -> each.getLevelConfiguration(ConfigurationScope.DIRECT))
+            .filter(configured -> !configured.isCustom())
+            .map(configured -> configured.getLevel());
+    if (level.isPresent() && before.containsKey(logger)) {
+      overwritten.add(logger);
+      return Optional.empty();
+    }
+    return level;
+  }
+
+  /** Returns whether anything but {@code logging.level.*} may have set levels at start-up. */
+  private boolean hasOwnConfiguration() {
+    return Stream.of(SOURCES.split(" ")).anyMatch(context.getEnvironment()::containsProperty)
+        || Stream.of("logback", "log4j2", "logging")
+            .flatMap(name -> Stream.of(name, name + "-spring", name + "-test"))
+            .flatMap(name -> Stream.of(EXTENSIONS.split(" ")).map(name::concat))
+            .anyMatch(file -> context.getResource("classpath:" + file).exists());
+  }
+
+  private List<String> loggers(String name) {
+    LoggerGroup group = group(name);
+    return (group == null ? List.of(name) : group.getMembers())
+        .stream()
+            .map(each -> each.equalsIgnoreCase(ROOT_LOGGER_NAME) ? ROOT_LOGGER_NAME : each)
+            .toList();
+  }
+
+  private @Nullable LoggerGroup group(String name) {
+    LoggerGroups groups = context.getBeanProvider(LoggerGroups.class).getIfUnique();
+    LoggerGroup group = groups == null ? null : groups.get(name);
+    return group != null && group.hasMembers() ? group : null;
   }
 
   /** YAML turns {@code off} into {@code false}. */

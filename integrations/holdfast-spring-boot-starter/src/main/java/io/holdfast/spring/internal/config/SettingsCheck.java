@@ -17,10 +17,12 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.BoundPropertiesTrackingBindHandler;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.ApplicationConversionService;
@@ -153,6 +155,17 @@ final class SettingsCheck {
 
   /** Returns an instance with the environment's values, or null if none can be created. */
   @Nullable Object freshInstance(Target target) {
+    return freshInstance(target, property -> {});
+  }
+
+  /** Returns the environment's values that a new instance would read. */
+  Map<ConfigurationPropertyName, Object> boundValues(Target target) {
+    var values = new LinkedHashMap<ConfigurationPropertyName, Object>();
+    var unused = freshInstance(target, each -> values.put(each.getName(), each.getValue()));
+    return values;
+  }
+
+  private @Nullable Object freshInstance(Target target, Consumer<ConfigurationProperty> onBound) {
     var environment = context.getEnvironment();
     try {
       return new Binder(
@@ -162,7 +175,8 @@ final class SettingsCheck {
           .bindOrCreate(
               target.prefix,
               Bindable.of(target.type),
-              new IgnoreTopLevelConverterNotFoundBindHandler());
+              new IgnoreTopLevelConverterNotFoundBindHandler(
+                  new BoundPropertiesTrackingBindHandler(onBound)));
     } catch (BindException hasDependencies) {
       return null;
     }

@@ -3,8 +3,10 @@ package io.holdfast.spring.internal.config;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -14,8 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /**
@@ -32,12 +36,32 @@ final class UnappliedKeys {
   private final String bucket;
   private final SettingsCheck check;
   private final ConfigurableListableBeanFactory beans;
+
+  /** What each bean that nothing binds again had read before the first change. */
+  private final Map<Target, Map<ConfigurationPropertyName, Object>> bound = new HashMap<>();
+
   private List<String> unapplied = List.of();
 
   UnappliedKeys(String bucket, SettingsCheck check, ConfigurableListableBeanFactory beans) {
     this.bucket = bucket;
     this.check = check;
     this.beans = beans;
+  }
+
+  /** Call before the environment changes, with the keys that may change. */
+  void beforeChange(Set<String> keys) {
+    for (Target target : check.targets()) {
+      if (keys.stream().anyMatch(target::reads) && bean(target) != null && !isRebound(target)) {
+        bound.computeIfAbsent(target, check::boundValues);
+      }
+    }
+  }
+
+  private boolean isRebound(Target target) {
+    Object how = beans.getBeanDefinition(target.bean()).getAttribute(BindMethod.class.getName());
+    return beans.containsBean(REBINDER)
+        && !target.type().isRecord()
+        && how != BindMethod.VALUE_OBJECT;
   }
 
   /** Runs the refresh for a change, and reports all keys that need a restart afterwards. */
@@ -75,7 +99,10 @@ final class UnappliedKeys {
     try {
       Object fresh = check.freshInstance(target);
       Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key);
-      if (value != null && !LIST_ELEMENT.matcher(old.key).find() && !isContainer(value)) {
+      if (value != null
+          && !isUncertain(target, value)
+          && !LIST_ELEMENT.matcher(old.key).find()
+          && !isContainer(value)) {
         new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
             .bind(target.prefix(), Bindable.ofInstance(bean));
       }
@@ -107,9 +134,35 @@ final class UnappliedKeys {
     if (!old.text.equals(read(old.target, old.key, bean(old.target)))) {
       return false;
     }
-    String fresh = read(old.target, old.key, check.freshInstance(old.target));
+    Object instance = check.freshInstance(old.target);
+    String fresh = read(old.target, old.key, instance);
     // Without a fresh instance, a value that stays the same is suspect, unless there is none.
-    return !old.text.equals(fresh == null ? PropertyReader.NO_VALUE : fresh);
+    return !old.text.equals(fresh == null ? PropertyReader.NO_VALUE : fresh)
+        || (instance != null && fresh != null && differsDespiteText(old, instance));
+  }
+
+  /** A text can hide a secret, miss a renamed property, or lack the bean's initialization. */
+  private boolean differsDespiteText(Value old, Object fresh) {
+    Target target = old.target;
+    var name = ConfigurationPropertyName.adapt(old.key, '.');
+    Object source = check.boundValues(target).get(name);
+    Object value = PropertyReader.value(fresh, target.prefix(), old.key);
+    var first = bound.get(target);
+    Object bean = bean(target);
+    if (bean == null || (first != null && Objects.equals(first.get(name), source))) {
+      return false;
+    }
+    if (value == null) {
+      return first != null && !bean.equals(fresh);
+    }
+    return (source == null && isUncertain(target, value))
+        || (first != null
+            && !Objects.deepEquals(value, PropertyReader.value(bean, target.prefix(), old.key)));
+  }
+
+  private boolean isUncertain(Target target, Object value) {
+    return Defaults.isUnset(value)
+        && Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()));
   }
 
   /** Returns null for a bean that reads the new values when it is created. */

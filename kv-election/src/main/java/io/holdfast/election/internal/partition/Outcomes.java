@@ -2,20 +2,25 @@ package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Summarizes the calls of one worker for the planner. Thread-safe. */
 public final class Outcomes {
+  static final Duration NO_SUCCESS_AFTER = Duration.ofSeconds(10);
+  private static final Duration ALL_FAILING_AFTER = Duration.ofSeconds(2);
+  private static final Duration FAILURE_INTERVAL = Duration.ofSeconds(5);
+
   private final Clock clock;
-  private final long patience;
+  private final LocksOptions options;
   private volatile long successNanos;
   private long failureNanos;
   private Notes.@Nullable Note failure;
 
   public Outcomes(LocksOptions options) {
     this.clock = options.scheduler().clock();
-    this.patience = WorkerContext.patienceNanos(options);
+    this.options = options;
     this.successNanos = clock.nanos();
   }
 
@@ -25,7 +30,7 @@ public final class Outcomes {
 
   /** Records a failure, but only every few seconds, because each one causes a write. */
   public synchronized void failed(Throwable error) {
-    if (failure == null || clock.nanos() - failureNanos > patience / 2) {
+    if (failure == null || hasPassed(FAILURE_INTERVAL, failureNanos)) {
       failureNanos = clock.nanos();
       failure = new Notes.Note(Notes.Kind.ALL_FAILING, "", clock.wallTime() + " " + error);
     }
@@ -37,10 +42,14 @@ public final class Outcomes {
    * @param allFailed whether the last call of each of its partitions has failed
    */
   public synchronized List<Notes.Note> notes(boolean allFailed) {
-    long idle = clock.nanos() - successNanos;
-    if (allFailed && failure != null && idle > patience / 5) {
+    if (allFailed && failure != null && hasPassed(ALL_FAILING_AFTER, successNanos)) {
       return List.of(failure);
     }
-    return idle > patience ? List.of(new Notes.Note(Notes.Kind.NO_SUCCESS, "", "")) : List.of();
+    boolean idle = hasPassed(NO_SUCCESS_AFTER, successNanos);
+    return idle ? List.of(new Notes.Note(Notes.Kind.NO_SUCCESS, "", "")) : List.of();
+  }
+
+  private boolean hasPassed(Duration time, long sinceNanos) {
+    return clock.nanos() - sinceNanos > WorkerContext.scaledNanos(options, time);
   }
 }

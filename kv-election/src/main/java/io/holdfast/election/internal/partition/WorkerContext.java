@@ -31,6 +31,11 @@ record WorkerContext(
     return Math.min(options.leaseTtl().toNanos(), MAX_PATIENCE.toNanos());
   }
 
+  /** Returns a waiting time, which a lease TTL under ten seconds shortens in proportion. */
+  static long scaledNanos(LocksOptions options, Duration time) {
+    return patienceNanos(options) * time.toMillis() / MAX_PATIENCE.toMillis();
+  }
+
   /** Returns how long a partition may go without success: one minute by default. */
   static long longNanos(LocksOptions options) {
     return 6 * patienceNanos(options);

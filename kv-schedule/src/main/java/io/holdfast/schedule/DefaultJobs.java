@@ -15,6 +15,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
+import io.holdfast.schedule.internal.model.LocalJobs;
 import io.holdfast.schedule.internal.runner.JobControl;
 import io.holdfast.schedule.internal.runner.JobDispatcher;
 import io.holdfast.schedule.internal.runner.JobRunners;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Implements {@link Jobs} with a leader election or with partitions. Thread-safe: definitions
  * change under its monitor, and job state is confined to a mailbox.
  */
-final class DefaultJobs implements Jobs {
+final class DefaultJobs implements Jobs, LocalJobs {
   private static final Logger log = LoggerFactory.getLogger(DefaultJobs.class);
 
   /** The longest delay that fits in a long of nanoseconds: 292 years. */
@@ -63,6 +64,7 @@ final class DefaultJobs implements Jobs {
   private final JobRunners runners;
   private final JobControl control;
   private final Set<String> names = new HashSet<>();
+  private final CompletableFuture<Void> firstJob = new CompletableFuture<>();
   private boolean started;
   private final AtomicBoolean draining = new AtomicBoolean();
   private volatile @Nullable Candidacy candidacy;
@@ -157,6 +159,12 @@ final class DefaultJobs implements Jobs {
     }
     names.add(job.name());
     runners.add(job.spec());
+    firstJob.complete(null);
+  }
+
+  @Override
+  public CompletionStage<Void> firstJob() {
+    return firstJob;
   }
 
   @Override

@@ -11,8 +11,9 @@ import java.lang.annotation.Target;
  * application. The method returns {@code void}, or a {@code Mono}, which is empty on a follower.
  * {@link CurrentToken} has the epoch of the term.
  *
- * <p>An instance joins the election at its first call, which waits up to 5 seconds for the result,
- * or at start-up if it listens for a {@link LeadershipEvent}.
+ * <p>An instance joins the election at start-up if it schedules such a method or listens for a
+ * {@link LeadershipEvent}, and otherwise at its first call or subscription. Calls in the next 5
+ * seconds wait for the result.
  *
  * <p>On shutdown, leadership passes on after running methods and their transactions have ended. A
  * transaction fails with {@link io.holdfast.locks.LockLostException} instead of committing if the

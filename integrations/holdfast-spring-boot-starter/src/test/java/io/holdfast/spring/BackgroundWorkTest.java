@@ -1,28 +1,42 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.spring.LeadershipEvent.Granted;
+import io.holdfast.spring.internal.method.ApplicationLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.samples.SampleRelay;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
@@ -44,6 +58,13 @@ class BackgroundWorkTest {
     }
   }
 
+  static class EarlyMono extends Chores {
+    @Bean
+    static Mono<String> early(Chores chores) {
+      return chores.emit();
+    }
+  }
+
   static class WithOwnElections extends Chores {
     @Bean
     static Elections elections(KeyValueStore store) {
@@ -58,6 +79,74 @@ class BackgroundWorkTest {
 
     @EventListener
     void elected(LeadershipEvent.Granted event) {}
+  }
+
+  @EnableScheduling
+  static class Scheduling {}
+
+  static class Nightly extends Scheduling {
+    @Scheduled(cron = "${nightly:0 0 3 29 2 *}")
+    @LeaderOnly
+    void sweep() {}
+  }
+
+  @EnableScheduling
+  static class ScheduledListener extends UnscheduledListener {}
+
+  @Lazy
+  static class NeverCreated extends Nightly {}
+
+  static class Daily extends Scheduling {
+    static final Semaphore runs = new Semaphore(0);
+
+    @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
+    @LeaderOnly
+    void sweep() {
+      runs.release();
+    }
+  }
+
+  static class ReactiveDaily extends Scheduling {
+    @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
+    @LeaderOnly
+    Mono<Void> sweep() {
+      return Mono.fromRunnable(Daily.runs::release);
+    }
+  }
+
+  static class Listener implements ApplicationListener<PayloadApplicationEvent<Granted>> {
+    @Override
+    public void onApplicationEvent(PayloadApplicationEvent<Granted> event) {}
+  }
+
+  static class LambdaListener {
+    @Bean
+    ApplicationListener<PayloadApplicationEvent<Granted>> listener() {
+      return event -> {};
+    }
+  }
+
+  static class PayloadListener {
+    @EventListener
+    void elected(PayloadApplicationEvent<? extends LeadershipEvent> event) {}
+  }
+
+  static class AddedListener {
+    AddedListener(ConfigurableApplicationContext context) {
+      context.addApplicationListener(new Listener());
+    }
+  }
+
+  static class GeneralListener extends Chores {
+    @EventListener
+    void log(PayloadApplicationEvent<?> event) {}
+  }
+
+  static class WithLateJob {
+    @EventListener
+    void ready(ApplicationReadyEvent event) {
+      event.getApplicationContext().getBean(Jobs.class).add(new WithJob().nightly());
+    }
   }
 
   static class WithJob {
@@ -127,6 +216,79 @@ class BackgroundWorkTest {
   }
 
   @Test
+  void shouldRunAMonoThatWasCreatedBeforeTheStart() {
+    try (var context = Applications.start(EarlyMono.class, Applications.MEMORY)) {
+      assertEquals("ran", context.getBean("early", Mono.class).block());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Daily.class, ReactiveDaily.class})
+  void shouldNotSkipARunThatIsDueAtStartUp(Class<?> beans) throws Exception {
+    var context = Applications.start(beans, Applications.MEMORY);
+    try (context) {
+      assertTrue(Daily.runs.tryAcquire(20, TimeUnit.SECONDS));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Nightly.class,
+        Listener.class,
+        LambdaListener.class,
+        PayloadListener.class,
+        AddedListener.class
+      })
+  void shouldLeadWithoutACall(Class<?> beans) throws Exception {
+    try (var context = Applications.start(beans, Applications.MEMORY)) {
+      Applications.await(
+          "a term", () -> context.getBean(ApplicationLeader.class).term().isPresent());
+    }
+  }
+
+  static Stream<Arguments> bystanders() {
+    return Stream.of(
+        arguments(Nightly.class, "nightly=-"),
+        arguments(NeverCreated.class, "unused="),
+        arguments(GeneralListener.class, "unused="));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bystanders")
+  void shouldLeaveTheLeadershipToAnInstanceThatCalls(Class<?> beans, String property) {
+    String election = "holdfast.leader.election=" + beans.getSimpleName();
+    var bystander = Applications.start(beans, SHARED, election, property);
+    try (bystander;
+        var worker = instance("worker", election)) {
+      assertEquals("ran", worker.getBean(Chores.class).emit().block());
+    }
+  }
+
+  @Test
+  void shouldWarnIfTheFirstCallIsSkippedWithoutAResult() {
+    String election = "holdfast.leader.election=undecided";
+    // A leader with the same owner may be this instance's earlier life, so it is no result.
+    try (var log = new CapturedLog();
+        var earlier = instance("same", election);
+        var follower = instance("other", election);
+        var later = instance("same", election)) {
+      assertEquals("ran", earlier.getBean(Chores.class).emit().block());
+      assertNull(follower.getBean(Chores.class).emit().block());
+      assertNull(later.getBean(Chores.class).emit().block());
+      assertEquals(1, log.count("call is skipped"));
+    }
+  }
+
+  @Test
+  void shouldWarnOfSchedulingOnlyIfItIsOff() {
+    try (var log = new CapturedLog()) {
+      Applications.start(ScheduledListener.class, Applications.MEMORY).close();
+      assertEquals(0, log.count("scheduling is off"));
+    }
+  }
+
+  @Test
   void shouldWarnIfAListenerMakesAnInstanceWithoutSchedulingCampaign() {
     try (var log = new CapturedLog()) {
       Applications.start(UnscheduledListener.class, Applications.MEMORY).close();
@@ -159,9 +321,29 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void shouldLetAProgramWithoutWorkEnd() {
+  void shouldKeepTheJvmAliveForAJobThatIsAddedLaterAndSaySo() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
-    try (var context = Applications.start(WithoutWork.class, SHARED)) {
+    try (var log = new CapturedLog();
+        var context = Applications.start(WithLateJob.class, SHARED, "holdfast.jobs.spread=true")) {
+      assertTrue(context.isRunning());
+      assertEquals(1, keepingTheJvmAlive(before).size());
+      assertEquals(1, log.count("spring.main.keep-alive=false"));
+    }
+  }
+
+  static Stream<Arguments> commands() {
+    return Stream.of(
+        arguments(WithoutWork.class, "unused="),
+        arguments(WithoutWork.class, "holdfast.jobs.spread=true"),
+        arguments(WithJob.class, "spring.main.keep-alive=false"),
+        arguments(WithWorker.class, "spring.main.keep-alive=false"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void shouldLetACommandEnd(Class<?> beans, String property) {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try (var context = Applications.start(beans, SHARED, property)) {
       assertTrue(context.isRunning());
       assertEquals(List.of(), keepingTheJvmAlive(before));
     }

@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.Futures;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.LocalJobs;
 import io.holdfast.spring.internal.store.HoldfastProperties.JobSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,15 @@ public final class JobsLifecycle implements SmartLifecycle {
         jobs.start(declared);
       }
       started = jobs;
+    }
+  }
+
+  /** Runs an action once the started scheduler has a job, which the application may add later. */
+  void whenAnyJob(Runnable action) {
+    if (started instanceof LocalJobs local) {
+      local.firstJob().thenRun(action);
+    } else if (isRunning()) {
+      action.run();
     }
   }
 

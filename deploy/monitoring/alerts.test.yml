@@ -91,6 +91,22 @@ tests:
         eval_time: 25m
         exp_samples: [{labels: 'ALERTS{alertname="HoldfastAbsent",alertstate="firing",job="a",severity="critical"}', value: 1}]
       - {expr: ALERTS, eval_time: 35m, exp_samples: []}
+  # An upgrade changes a pod's label, and a node with its own label stops. The cluster still reports.
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_problems{job="a",instance="n1",controller_revision_hash="1"}', values: 0x10 stale}
+      - {series: 'holdfast_problems{job="a",instance="n1",controller_revision_hash="2"}', values: _x12 0x20}
+      - {series: 'holdfast_problems{job="a",instance="n2",zone="east"}', values: 0x10 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+  # Clusters that share a job differ in their namespace, or in the label "cluster".
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_problems{job="a",namespace="x",cluster="east"}', values: 0x30}
+      - {series: 'holdfast_problems{job="a",namespace="x",cluster="west"}', values: 0x10 stale}
+      - {series: 'holdfast_problems{job="a",namespace="y",cluster="east"}', values: 0x10 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="HoldfastAbsent",alertstate="firing"})', eval_time: 25m, exp_samples: [{value: 2}]}
   # Prometheus has never reached a node.
   - interval: 1m
     input_series:

@@ -85,6 +85,26 @@ class MembershipTest {
     until("n2", status -> status.version() == 2 && status.nodes().size() == 4);
   }
 
+  @Test
+  void shouldRemoveTwoLostNodesThatNeedASnapshot() throws Exception {
+    nodes.begin(options -> options.snapshotEvery(1 << 20, 20));
+    Bucket bucket = once(() -> store("n1").createBucket(BucketConfig.of("B")));
+    until("n1", status -> status.version() > 0 && votes(status, 5));
+    nodes.stop(4);
+    nodes.stop(5);
+    for (int i = 0; i < 200; i++) {
+      TestCluster.putOrFind(bucket, "k" + i, "v");
+    }
+
+    now(cluster("n1").remove("n5"));
+    until("n1", status -> votes(status, 4));
+    // The leader offers the snapshot to n4 again at each heartbeat.
+    Thread.sleep(1_000);
+    now(cluster("n1").remove("n4"));
+
+    until("n1", status -> votes(status, 3));
+  }
+
   private Map<String, InetSocketAddress> three() {
     var three = new TreeMap<>(nodes.addresses());
     three.keySet().retainAll(List.of("n1", "n2", "n3"));

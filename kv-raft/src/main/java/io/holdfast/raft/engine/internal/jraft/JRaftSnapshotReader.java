@@ -46,15 +46,20 @@ final class JRaftSnapshotReader extends SnapshotReader {
 
   @Override
   public SnapshotMeta load() {
-    return load(snapshot, sole);
+    // A snapshot that is sent to a follower is older than this node's own configuration.
+    return offered.get() ? meta(snapshot) : load(snapshot, sole);
   }
 
   /** Returns a snapshot's metadata and reports its voters to {@code sole}. */
   static SnapshotMeta load(Snapshot snapshot, SoleVoter sole) {
+    SnapshotMeta meta = meta(snapshot);
+    sole.onConfiguration(peers(meta.getPeersList()), peers(meta.getOldPeersList()));
+    return meta;
+  }
+
+  private static SnapshotMeta meta(Snapshot snapshot) {
     try {
-      var meta = SnapshotMeta.parseFrom(snapshot.meta().opaque());
-      sole.onConfiguration(peers(meta.getPeersList()), peers(meta.getOldPeersList()));
-      return meta;
+      return SnapshotMeta.parseFrom(snapshot.meta().opaque());
     } catch (InvalidProtocolBufferException e) {
       throw new DamagedFileException(snapshot.file(), 0, "its list of members is not readable", e);
     }

@@ -115,6 +115,29 @@ class ReadRoundsTest {
   }
 
   @Test
+  void shouldKeepANewLeaderWhileAFollowerThatIsBehindReads() throws Exception {
+    peers.holdApply(follower, applying);
+    bucket(leader).put("k", "held");
+    ClusterControl control = nodes.node("n" + third).cluster().orElseThrow();
+    peers.depose(leader, third);
+    once(() -> bucket(third).put("k", "elected"));
+    long term = control.status().join().term();
+    // Without heartbeats, only the reply to a read reports the last commit to the follower.
+    peers.route((from, to, request) -> to == follower && isHeartbeat(request) ? NOBODY : to);
+    once(() -> bucket(leader).put("k", "new"));
+    long replies = peers.directReplies();
+
+    CompletableFuture<String> read = readLater(follower);
+    Eventually.until(LONG, "a relayed reply", () -> peers.directReplies() > replies + 1);
+    peers.route(FaultyPeers.DIRECT);
+    applying.countDown();
+
+    assertEquals("new", Eventually.within(LONG, read));
+    once(() -> bucket(follower).put("k", "last"));
+    assertEquals(term, control.status().join().term());
+  }
+
+  @Test
   void shouldNotConfirmADeposedLeadersOwnRead() throws Exception {
     replaceLeaderSecretly();
     var sent = new AtomicInteger();

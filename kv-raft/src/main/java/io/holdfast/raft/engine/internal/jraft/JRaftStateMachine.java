@@ -89,7 +89,7 @@ public final class JRaftStateMachine extends StateMachineAdapter {
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
     elections.leaderKnown();
-    reads.following(context.getLeaderId().copy());
+    reads.following(new ReadRounds.Leader(context.getLeaderId().copy(), context.getTerm()));
     replica.following(Member.at(context.getLeaderId().getEndpoint()), context.getTerm());
   }
 

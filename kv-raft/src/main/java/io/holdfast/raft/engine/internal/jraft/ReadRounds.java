@@ -41,6 +41,9 @@ public final class ReadRounds {
   /** Bounds a request, and then the wait for its index to be applied. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** A leader, and the term in which it leads. */
+  record Leader(PeerId id, long term) {}
+
   private final Node node;
   private final PeerId self;
   private final ReadIndexGuard guard;
@@ -50,7 +53,7 @@ public final class ReadRounds {
   private final ThreeVoters voters;
   private final ApplyWaits waits = new ApplyWaits();
   private volatile @Nullable NodeIndexes indexes;
-  private volatile @Nullable PeerId leader;
+  private volatile @Nullable Leader leader;
 
   public ReadRounds(
       ReadIndexGuard guard, PeerId self, PeerLink link, ConsensusGroup group, Replica replica) {
@@ -79,7 +82,7 @@ public final class ReadRounds {
     voters.leading(term, guard.voters());
   }
 
-  void following(@Nullable PeerId newLeader) {
+  void following(@Nullable Leader newLeader) {
     leader = newLeader;
   }
 
@@ -129,7 +132,7 @@ public final class ReadRounds {
 
   /** {@code term} is the stored one, which a node raises before it votes in a later term. */
   private void askLeader(long term, ReadConfirmation readers) {
-    PeerId to = leader;
+    Leader to = leader;
     if (to == null || term < 0) {
       fail(readers, new Status(RaftError.EPERM, "no leader is known"));
       return;
@@ -138,14 +141,14 @@ public final class ReadRounds {
         ReadIndexRequest.newBuilder()
             .setGroupId(node.getGroupId())
             .setServerId(self.toString())
-            .setPeerId(to.toString())
+            .setPeerId(to.id().toString())
             .setUnknownFields(TermStamp.of(term));
     send(
-        to,
+        to.id(),
         request.build(),
         (reply, failure) -> {
           if (reply instanceof ReadIndexResponse granted && granted.getSuccess()) {
-            catchUp(to, term, granted);
+            catchUp(to, granted);
             awaitApplied(granted.getIndex(), readers);
           } else {
             fail(readers, refusal(reply, failure));
@@ -154,14 +157,14 @@ public final class ReadRounds {
   }
 
   /** JRaft would report the commit only with the next entry or heartbeat. */
-  private void catchUp(PeerId from, long term, ReadIndexResponse reply) {
+  private void catchUp(Leader from, ReadIndexResponse reply) {
     long index = reply.getIndex();
     if (waits.isApplied(index)) {
       return;
     }
-    // Without the stamp, the index may come from the leader of another term.
-    if (index > committed() && TermStamp.in(reply) == term) {
-      group.learnCommitted(Member.at(from.getEndpoint()), term, index);
+    // A former leader relays its successor's reply. A heartbeat in its name would depose that one.
+    if (index > committed() && TermStamp.in(reply) == from.term()) {
+      group.learnCommitted(Member.at(from.id().getEndpoint()), from.term(), index);
     }
     if (index > committed()) {
       replica.awaitsCommit(index);

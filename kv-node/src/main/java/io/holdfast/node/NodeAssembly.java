@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a node's components and closes them again if startup fails. Single-use and not thread-safe.
@@ -270,6 +271,10 @@ final class NodeAssembly {
         MonitoringServer.bind(
             host, http.port(), liveness, http.encrypted() ? certificates::current : null);
     opened.push(endpoint);
+    if (http.encrypted() && !settings.serving()) {
+      LoggerFactory.getLogger(NodeAssembly.class)
+          .info("TLS for HTTP uses {}", certificates.current().implementation());
+    }
     return endpoint;
   }
 

@@ -249,7 +249,12 @@ public final class NatsServer implements AutoCloseable {
    */
   public synchronized void reload(AccessRules access, @Nullable TlsOptions encryption) {
     requireSecure(address().getAddress(), options, access, encryption);
+    ServerTls before = tls.current();
     tls.reload(encryption);
+    ServerTls now = tls.current();
+    if (before != null && now != null && !now.implementation().equals(before.implementation())) {
+      log.info("TLS for clients uses {}", now.implementation());
+    }
     gate.rules(access);
     clients.recheck(gate);
     warnOfInboxReaders(access);

@@ -8,7 +8,6 @@ import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -18,28 +17,29 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLException;
 
 /**
  * A server's loaded TLS certificates and key. Uses BoringSSL if {@code
- * netty-tcnative-boringssl-static} is on the class path and loads, because the JDK's handshakes are
- * too slow for all clients of a failed node to reconnect within their leases. Immutable.
+ * netty-tcnative-boringssl-static} is on the class path and behaves like the JDK, because the JDK's
+ * handshakes are too slow for all clients of a failed node to reconnect within their leases.
+ * Immutable.
  */
 public final class ServerTls {
-  private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
-
-  /** Netty's own switch, which Netty reads only once. */
-  private static final String JDK_ONLY = "io.netty.handler.ssl.noOpenSsl";
+  static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
   private final TlsOptions options;
   private final SslContext context;
+  private final String implementation;
 
-  private ServerTls(TlsOptions options, SslContext context) {
+  private ServerTls(TlsOptions options, SslContext context, String implementation) {
     this.options = options;
     this.context = context;
+    this.implementation = implementation;
   }
 
   /**
-   * Loads the certificate files.
+   * Loads the certificate files, and may complete a handshake in memory. Blocks.
    *
    * @param options the TLS settings
    * @return the loaded context
@@ -54,38 +54,28 @@ public final class ServerTls {
       CertifiedKey shown = CertifiedKey.read(options.certificate(), options.key());
       var builder =
           SslContextBuilder.forServer(shown.key(), shown.chain())
-              .sslProvider(provider(shown, authorities != null))
+              .sslProvider(SslProvider.JDK)
               .protocols(PROTOCOLS);
       if (authorities != null) {
         builder
             .trustManager(CertificateExpiry.certificates(authorities))
             .clientAuth(ClientAuth.REQUIRE);
       }
-      return new ServerTls(options, builder.build());
+      var jdk = (JdkSslContext) builder.build();
+      try {
+        return new ServerTls(options, BoringSsl.like(jdk, shown, authorities != null), "BoringSSL");
+      } catch (SSLException unsuitable) {
+        return new ServerTls(options, jdk, "the JDK, because " + unsuitable.getMessage());
+      }
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw PemFiles.unusable(e, options.certificate(), options.key(), authorities);
     }
   }
 
-  /**
-   * BoringSSL cannot sign with a DSA key. It also refuses client certificates with P-521, Ed25519
-   * or RSASSA-PSS keys, and Netty has no option to allow them.
-   */
-  private static SslProvider provider(CertifiedKey shown, boolean verifiesClients) {
-    boolean supported =
-        !verifiesClients && List.of("RSA", "EC").contains(shown.key().getAlgorithm());
-    return supported
-            && !Boolean.getBoolean(JDK_ONLY)
-            && OpenSsl.isAvailable()
-            && "BoringSSL".equals(OpenSsl.versionString())
-        ? SslProvider.OPENSSL
-        : SslProvider.JDK;
-  }
-
-  /** {@return the name of the TLS implementation, for the log} */
+  /** {@return the TLS implementation, and why it is not BoringSSL, for the log} */
   @Internal
   public String implementation() {
-    return context instanceof JdkSslContext ? "the JDK" : "BoringSSL";
+    return implementation;
   }
 
   /** {@return the settings that this context was loaded from} */

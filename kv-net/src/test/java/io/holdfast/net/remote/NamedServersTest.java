@@ -2,6 +2,7 @@ package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
@@ -147,6 +148,43 @@ class NamedServersTest {
           @Override
           public InetAddress[] getAllByName(String host) throws UnknownHostException {
             return host.equals(name) ? found : InetAddress.getAllByName(host);
+          }
+        });
+  }
+
+  @Test
+  void shouldConnectToGivenAndAdvertisedNamesWithAnUnderscore() throws Exception {
+    resolveToLoopback();
+    try (var given = ServerFixture.start();
+        var advertised = ServerFixture.start()) {
+      given.server().advertise(List.of("shop_two:" + advertised.port()));
+      try (var store = RemoteStore.connect(RemoteOptions.to("shop_one:" + given.port()).build())) {
+        given.stop();
+
+        assertEquals(List.of(), store.buckets());
+      }
+    }
+  }
+
+  @Test
+  void shouldNameTheUnderscoreIfACertificateCannotBeVerified() {
+    resolveToLoopback();
+    try (var served = serve("localhost")) {
+      var failure =
+          assertThrows(
+              UnavailableException.class,
+              () -> RemoteStore.connect(options("shop_one", served.port())));
+
+      assertTrue(failure.getMessage().contains("because of the underscore"), failure::getMessage);
+    }
+  }
+
+  private static void resolveToLoopback() {
+    NatsInetAddress.setProvider(
+        new NatsInetAddressProvider() {
+          @Override
+          public InetAddress[] getAllByName(String host) {
+            return new InetAddress[] {InetAddress.getLoopbackAddress()};
           }
         });
   }

@@ -1,10 +1,15 @@
 package io.holdfast.net.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.TestAuthority;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -73,6 +78,46 @@ class KeyTypesTest {
         "TLSv1.3 TLSv1.2");
   }
 
+  @Test
+  void shouldUseTheJdkForAKeyUsageThatBoringSslRefuses() throws Exception {
+    TlsOptions tls = options("secp256r1 keyEncipherment");
+    try (var log = new LogText()) {
+      ServerFixture.start(server -> server.tls(tls)).close();
+
+      assertEquals(1, log.lines("TLS for clients uses the JDK, because"), log::all);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNameARejectedClientCertificate(boolean handshakeFirst) throws Exception {
+    // The client offers its certificate, because the trusted one has the same name.
+    Path earlier = options("RSA").certificate();
+    Path trusted = Files.copy(earlier, folder.resolve("trusted" + handshakeFirst));
+    Files.delete(folder.resolve("RSA.p12"));
+    TlsOptions own = options("RSA");
+    var authority =
+        TestAuthority.in(Files.createTempDirectory(folder, "ca"))
+            .issue("server", "CN=any", "IP:127.0.0.1");
+    TlsOptions tls =
+        TlsOptions.of(authority.certificateOf("server"), authority.keyOf("server"))
+            .verify(trusted)
+            .timeout(Duration.ofSeconds(30));
+    var client =
+        new ClientTls(authority.certificate(), own.certificate(), own.key(), handshakeFirst);
+    try (var served =
+        ServerFixture.start(
+            server ->
+                server.tls(handshakeFirst ? tls.start(TlsOptions.Start.HANDSHAKE_FIRST) : tls))) {
+      var options = RemoteOptions.to("tls://127.0.0.1:" + served.port()).tls(client).build();
+
+      for (int i = 0; i < 20; i++) {
+        var failure = assertThrows(UnauthorisedException.class, () -> RemoteStore.connect(options));
+        assertTrue(failure.getMessage().contains("client's certificate"), failure::getMessage);
+      }
+    }
+  }
+
   private static void assertConnects(
       TlsOptions tls, String serverType, String clientType, String protocols) throws Exception {
     var keys = KeyManagerFactory.getInstance("SunX509");
@@ -130,8 +175,11 @@ class KeyTypesTest {
       command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
       command.addAll(
           type.startsWith("secp")
-              ? List.of("-keyalg", "EC", "-groupname", type)
+              ? List.of("-keyalg", "EC", "-groupname", type.split(" ", -1)[0])
               : List.of("-keyalg", type));
+      if (type.contains(" ")) {
+        command.addAll(List.of("-ext", "ku=" + type.split(" ", -1)[1]));
+      }
       assertEquals(
           0,
           new ProcessBuilder(command)

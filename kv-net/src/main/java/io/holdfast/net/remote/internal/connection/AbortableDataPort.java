@@ -56,6 +56,9 @@ public final class AbortableDataPort extends SocketDataPort {
   private volatile long received;
   private volatile boolean aborted;
 
+  /** Whether data has arrived over TLS, so that the server has accepted the handshake. */
+  private volatile boolean accepted;
+
   /** Creates a port that is not connected. */
   public AbortableDataPort() {}
 
@@ -74,7 +77,8 @@ public final class AbortableDataPort extends SocketDataPort {
         (SSLSocket)
             requireNonNull(tls)
                 .getSocketFactory()
-                .createSocket(socket, endpoint.url().host(), port, true);
+                .createSocket(
+                    new LoginSocket(socket, () -> accepted), endpoint.url().host(), port, true);
     secure.setUseClientMode(true);
     acceptAlias(secure, endpoint.alias());
     owner.handshakeStarted();
@@ -119,6 +123,7 @@ public final class AbortableDataPort extends SocketDataPort {
     if (count < 0) {
       requireNonNull(owner).endOfInput(new EOFException());
     }
+    accepted |= isSecure && count > 0;
     received += Math.max(0, count);
     readGreeting(buffer, offset, count);
     return count;

@@ -9,6 +9,8 @@ final class AttemptFailedException extends IOException {
   enum Kind {
     /** The next attempt may succeed. */
     UNAVAILABLE,
+    /** The server closed the connection during the login, as it does if the client is slow. */
+    LOGIN_CUT_OFF,
     /** The client did not log in, because it could not verify the server. */
     UNTRUSTED_SERVER,
     /** The server did not accept the client's certificate, or the lack of one. */
@@ -24,5 +26,10 @@ final class AttemptFailedException extends IOException {
 
   Kind kind() {
     return kind;
+  }
+
+  /** Returns whether one side rejected the other, so that a retry is unlikely to help. */
+  boolean isRefusal() {
+    return kind == Kind.UNTRUSTED_SERVER || kind == Kind.REJECTED_CLIENT;
   }
 }

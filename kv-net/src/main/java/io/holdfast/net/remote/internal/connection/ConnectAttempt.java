@@ -84,6 +84,12 @@ final class ConnectAttempt {
     }
     SSLException tls = find(SSLException.class);
     String detail = tls == null ? "" : String.valueOf(tls.getMessage());
+    if (detail.contains("Illegal given domain name") && server.host().contains("_")) {
+      return new AttemptFailedException(
+          Kind.UNTRUSTED_SERVER,
+          "Java cannot verify a certificate for '%s', because of the underscore: use a host name without one"
+              .formatted(server.host()));
+    }
     if (tls != null && find(CertificateException.class) != null) {
       return new AttemptFailedException(
           Kind.UNTRUSTED_SERVER,
@@ -110,8 +116,14 @@ final class ConnectAttempt {
           "the TLS handshake failed: %s; check the TLS settings of the client and the server"
               .formatted(detail));
     }
-    return new AttemptFailedException(
-        Kind.UNAVAILABLE, stage == Stage.CONNECTING ? unreachable() : unfinished());
+    if (stage == Stage.CONNECTING) {
+      return new AttemptFailedException(Kind.UNAVAILABLE, unreachable());
+    }
+    boolean cutOff =
+        (stage != Stage.CONNECTED || greeting.startsWith("INFO"))
+            && mismatch() == null
+            && (serverError.isEmpty() || serverError.contains("Timeout"));
+    return new AttemptFailedException(cutOff ? Kind.LOGIN_CUT_OFF : Kind.UNAVAILABLE, unfinished());
   }
 
   private String unreachable() {
@@ -130,10 +142,9 @@ final class ConnectAttempt {
         : "no connection to " + host + " was made within " + limit() + ", try again";
   }
 
-  private String unfinished() {
+  private @Nullable String mismatch() {
     boolean wantsTls = settings.tls().isPresent();
-    boolean greeted = greeting.startsWith("INFO");
-    if (stage == Stage.CONNECTED && greeted) {
+    if (stage == Stage.CONNECTED && greeting.startsWith("INFO")) {
       if (!wantsTls && greeting.contains("\"tls_required\":true")) {
         return "the server requires TLS: use a tls:// URL, and specify the CA file if the CA is private";
       }
@@ -141,11 +152,19 @@ final class ConnectAttempt {
         return "the server does not support TLS: use a nats:// URL and remove the TLS options";
       }
     }
+    return null;
+  }
+
+  private String unfinished() {
+    String mismatch = mismatch();
+    if (mismatch != null) {
+      return mismatch;
+    }
     if (!serverError.isEmpty()) {
       return "the server refused the connection: " + serverError;
     }
     boolean timedOut = find(TimeoutException.class) != null;
-    if (stage == Stage.CONNECTED && !greeted) {
+    if (stage == Stage.CONNECTED && !greeting.startsWith("INFO")) {
       return "the port is open, but no NATS handshake completed"
           + (timedOut ? " within " + limit() : "")
           + ": the server sent no INFO; check the port, and whether the server expects the TLS handshake first";

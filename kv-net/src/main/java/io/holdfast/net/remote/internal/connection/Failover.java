@@ -94,7 +94,10 @@ final class Failover<C extends ServerConnection>
     this.nextProbeNanos = now();
   }
 
-  /** Tries each configured server once. The future fails if none accepts the connection. */
+  /**
+   * Tries each configured server, again if a login was cut off. The future fails if none accepts
+   * the connection.
+   */
   CompletableFuture<Void> start() {
     supervisor.start(this);
     mailbox.execute(() -> search.start(Reason.FIRST));
@@ -245,9 +248,7 @@ final class Failover<C extends ServerConnection>
   public void attemptFailed(ServerUrl url, String address, Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     log.debug("A connection attempt failed: {}", cause.toString());
-    boolean refused =
-        cause instanceof AttemptFailedException attempt
-            && attempt.kind() != AttemptFailedException.Kind.UNAVAILABLE;
+    boolean refused = cause instanceof AttemptFailedException attempt && attempt.isRefusal();
     if (refused || cause instanceof UnauthorisedException) {
       String text = (refused ? url + ": " : "") + cause.getMessage();
       if (current != null && reported.size() < MAX_REPORTED && reported.add(text)) {

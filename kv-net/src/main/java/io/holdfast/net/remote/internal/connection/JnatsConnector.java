@@ -93,7 +93,7 @@ final class JnatsConnector implements ServerConnection.Factory<JnatsConnection> 
       Endpoint endpoint, ErrorListener errors, ConnectionListener states, Runnable onAdvertised) {
     var builder =
         new Options.Builder()
-            .server(endpoint.url().text())
+            .server(urlOf(endpoint))
             .serverPool(new OneAddress(endpoint.address(), onAdvertised))
             .ignoreDiscoveredServers()
             .dataPortType(AbortableDataPort.class.getName())
@@ -126,6 +126,16 @@ final class JnatsConnector implements ServerConnection.Factory<JnatsConnection> 
               .formatted(settings.redactedUrls(), e.getMessage()),
           e);
     }
+  }
+
+  /** jnats refuses a host name with an underscore. TLS takes the name from the endpoint. */
+  private static String urlOf(Endpoint endpoint) {
+    ServerUrl url = endpoint.url();
+    String address = endpoint.address();
+    return url.host().contains("_")
+        ? url.sibling((address.contains(":") ? "[" + address + "]" : address) + ":" + url.port())
+            .text()
+        : url.text();
   }
 
   void close() {

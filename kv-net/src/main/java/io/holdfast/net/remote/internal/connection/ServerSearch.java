@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
@@ -94,6 +95,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** After a slow login, optional ones wait this many times as long as it took. */
   private static final int BUSY_FACTOR = 4;
 
+  /** A connection that is closed sooner did not time out: a proxy may have no server behind it. */
+  private static final Duration SLOW_LOGIN = Duration.ofMillis(250);
+
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
@@ -109,6 +113,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long busyUntilNanos;
   private boolean handshakeBroke;
   private boolean firstRepeated;
+  private boolean loginCutOff;
+  private boolean refused;
+  private final long createdNanos;
+  private long roundNanos;
 
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
     this.context = context;
@@ -117,6 +125,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.retries = newRetries();
     this.optionalRetries = newOptionalRetries();
     this.optionalNotBeforeNanos = now();
+    this.createdNanos = now();
     this.lastUseNanos = now();
     this.busyUntilNanos = now();
     this.limitNanos = now() - MAX_OPTIONAL_PAUSE.toNanos();
@@ -244,6 +253,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private void startRound(Search owner, List<ServerUrl> urls) {
     var round = new ConnectRound<>(context, this, FailoverTiming.interval(limit));
     rounds.add(round);
+    roundNanos = now();
+    loginCutOff = false;
     owner.newest = round;
     round.start(urls);
   }
@@ -343,6 +354,11 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (connection.progress() > 0 && failure instanceof IOException) {
       handshakeBroke = true;
     }
+    if (failure instanceof AttemptFailedException attempt) {
+      loginCutOff |= attempt.kind() == AttemptFailedException.Kind.LOGIN_CUT_OFF;
+      refused |= attempt.isRefusal();
+    }
+    refused |= failure instanceof UnauthorisedException;
     client.attemptFailed(connection.endpoint().url(), connection.endpoint().key(), failure);
   }
 
@@ -367,7 +383,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (current.reason.repeats() || !rounds.isEmpty()) {
       return;
     }
-    if (current.reason == Reason.FIRST && handshakeBroke && !firstRepeated) {
+    if (current.reason == Reason.FIRST && ((handshakeBroke && !firstRepeated) || loginWasSlow())) {
       // A JVM that is starting on a busy machine can miss the server's handshake timeout.
       firstRepeated = true;
       startRound(current, context.servers().all());
@@ -375,6 +391,14 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       stop();
       client.searchFailed();
     }
+  }
+
+  /** Returns whether the first connection has time to repeat a login that the server ended. */
+  private boolean loginWasSlow() {
+    return loginCutOff
+        && !refused
+        && now() - roundNanos >= SLOW_LOGIN.toNanos()
+        && now() - createdNanos < options.connectTimeout().toNanos();
   }
 
   /**

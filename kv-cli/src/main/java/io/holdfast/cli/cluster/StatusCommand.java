@@ -12,10 +12,12 @@ import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Option;
 @Command(name = "status", description = "Show each node's role and whether it is reachable.")
 final class StatusCommand extends AdminCommand<ClusterStatus> {
   private static final Table NODES = new Table(" ", 16, 24, 9);
+  private static final int MAX_REQUESTS = 3;
 
   @Option(
       names = "--check",
@@ -77,7 +80,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
             .map(node -> node.name() + " is " + problem(node))
             .collect(Collectors.joining(", "));
     if (problems.isEmpty()) {
-      problems = restartProblems(status, cluster);
+      problems = restartProblems(status, cluster, err);
     }
     if (problems.isEmpty()) {
       return ExitCode.DONE;
@@ -90,12 +93,19 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     return ExitCode.REFUSED;
   }
 
-  private static String restartProblems(ClusterStatus status, RemoteCluster cluster)
+  private String restartProblems(ClusterStatus status, RemoteCluster cluster, PrintWriter err)
       throws InterruptedException {
     var credentials = cluster.credentials();
     var problems = new ArrayList<String>();
-    RestartProblems.of(status, Waiting.on(cluster.restartReports()))
-        .forEach(problem -> problems.add(problem.summary()));
+    List<RestartReport> reports = restartReports(cluster);
+    RestartProblems.of(status, reports).forEach(problem -> problems.add(problem.summary()));
+    for (String files : RestartProblems.unchecked(reports)) {
+      String warning = "could not check " + files;
+      err.println(
+          json()
+              ? Json.line(Map.of("warning", warning))
+              : TerminalText.line("warning: " + warning));
+    }
     for (NodeCredentials node : Waiting.on(credentials)) {
       Instant end = node.certificateEnd();
       if (end != null && end.isBefore(Instant.now())) {
@@ -103,6 +113,18 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
       }
     }
     return String.join("; ", problems);
+  }
+
+  /** Asks again, so that a typing error is also found by a node that is slow to read its files. */
+  private static List<RestartReport> restartReports(RemoteCluster cluster)
+      throws InterruptedException {
+    for (int request = 1; ; request++) {
+      List<RestartReport> reports = Waiting.on(cluster.restartReports());
+      if (request == MAX_REQUESTS
+          || reports.stream().noneMatch(each -> each.refusal().equals(RestartReport.UNFINISHED))) {
+        return reports;
+      }
+    }
   }
 
   private static boolean isChanging(NodeStatus node) {

@@ -111,7 +111,7 @@ public record ServerConfig(
   }
 
   /** Parses a configuration file, resolving variables with {@code environment}. */
-  static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
+  public static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
     var findings = new Findings();
     var files = new ArrayList<Path>();

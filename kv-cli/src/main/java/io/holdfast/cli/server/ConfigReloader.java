@@ -17,6 +17,9 @@ final class ConfigReloader implements Runnable {
   /** A failure can end without a change to a known file, as when a missing include appears. */
   static final int POLLS_BETWEEN_RETRIES = 30;
 
+  static final String NO_USERS =
+      "the changed files have no users, so anyone could connect: restore them, or send SIGHUP to confirm";
+
   private final HoldfastNode node;
   private final ConfigSource setup;
   private final ServerConfig.Settings atStart;
@@ -83,8 +86,7 @@ final class ConfigReloader implements Runnable {
       ServerConfig now = setup.read();
       // An interrupted copy leaves an empty file, which is valid.
       if (!requested && current.access().requireLogin() && !now.access().requireLogin()) {
-        throw new InvalidArgumentException(
-            "the changed files have no users, so anyone could connect: restore them, or send SIGHUP to confirm");
+        throw new InvalidArgumentException(NO_USERS);
       }
       node.reload(now.access(), setup.tls(now));
       current = now;

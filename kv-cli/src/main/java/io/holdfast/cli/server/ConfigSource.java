@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +29,16 @@ record ConfigSource(@Nullable Path file, TlsFlags tls, ClusterFlags cluster) {
    * @throws InvalidArgumentException if it is invalid
    */
   ServerConfig read() {
+    return read(System::getenv);
+  }
+
+  /** Parses the file, resolving variables with {@code environment}. */
+  ServerConfig read(UnaryOperator<@Nullable String> environment) {
     if (file == null) {
       return ServerConfig.NONE;
     }
     try {
-      return ServerConfig.read(file);
+      return ServerConfig.read(file, environment);
     } catch (IOException e) {
       throw new UnreadableException(file, e);
     }

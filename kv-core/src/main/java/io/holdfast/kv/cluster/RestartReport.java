@@ -17,9 +17,20 @@ import java.util.List;
 @Internal
 public record RestartReport(
     String node, List<String> unreachable, String refusal, Trust now, Trust next) {
+  /** Begins a refusal that is only a warning. Release 0.6.0 takes it for an error. */
+  public static final String UNCHECKED = "not checked: ";
+
+  /** The refusal of a node that is still reading its files. */
+  public static final String UNFINISHED = UNCHECKED + "reading them has not finished yet";
+
   /** Copies the list. */
   public RestartReport {
     unreachable = List.copyOf(unreachable);
+  }
+
+  /** Returns whether {@link #refusal} only says why the files could not be checked. */
+  public boolean isUnchecked() {
+    return refusal.startsWith(UNCHECKED);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.node.internal;
 
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
@@ -8,6 +9,7 @@ import io.holdfast.kv.cluster.RestartReport.Trust;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.link.LinkTls;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +21,19 @@ import org.jspecify.annotations.Nullable;
 public final class RestartCheck {
   /** Less than the time for which another node waits for the report. */
   private static final int FILES_TIMEOUT_MILLIS = 1_500;
+
+  /** Thrown by a check that has found no error, but cannot tell whether a start would succeed. */
+  public static final class IncompleteException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final transient @Nullable PeerTls next;
+
+    /** {@code next} has the files for peers that a start would probably use. */
+    public IncompleteException(String reason, @Nullable PeerTls next) {
+      super(reason);
+      this.next = next;
+    }
+  }
 
   private record Files(String refusal, Trust now, Trust next) {
     static Files refused(String why) {
@@ -58,7 +73,7 @@ public final class RestartCheck {
             files()
                 .copy()
                 .completeOnTimeout(
-                    Files.refused("reading them has not finished yet"),
+                    Files.refused(RestartReport.UNFINISHED),
                     FILES_TIMEOUT_MILLIS,
                     TimeUnit.MILLISECONDS),
             (silent, files) ->
@@ -90,11 +105,26 @@ public final class RestartCheck {
   }
 
   private Files read() {
-    PeerTls next = configuration.get().orElse(null);
-    if (peers != null) {
-      peers.checkFiles();
+    try {
+      return compare(configuration.get().orElse(null), "");
+    } catch (IncompleteException e) {
+      return compare(e.next, RestartReport.UNCHECKED + e.getMessage());
     }
-    return new Files("", PeerTrust.read(peerFiles), PeerTrust.read(next));
+  }
+
+  private Files compare(@Nullable PeerTls next, String warning) {
+    try {
+      if (peers != null) {
+        peers.checkFiles();
+      }
+      return new Files(warning, PeerTrust.read(peerFiles), PeerTrust.read(next));
+    } catch (InvalidArgumentException e) {
+      if (Objects.equals(next, peerFiles)) {
+        throw e;
+      }
+      // A start would use other files, and the configuration's check has accepted those.
+      return Files.refused(RestartReport.UNCHECKED + e.getMessage());
+    }
   }
 
   private static void startThread(Runnable task) {

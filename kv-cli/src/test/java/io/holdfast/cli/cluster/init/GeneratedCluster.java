@@ -43,7 +43,7 @@ public record GeneratedCluster(Path directory, String host) {
         .tls(Objects.requireNonNull(config.tls()));
   }
 
-  HoldfastNode startMember(String node) throws IOException {
+  public HoldfastNode startMember(String node) throws IOException {
     ServerConfig config = config(node);
     return HoldfastNode.builder()
         .data(directory.resolve(node + "/data"))
@@ -84,7 +84,7 @@ public record GeneratedCluster(Path directory, String host) {
   }
 
   /** Runs a command against a node as the administrator. */
-  String admin(int expected, HoldfastNode node, String line) {
+  public String admin(int expected, HoldfastNode node, String line) {
     return run(
         expected,
         line

@@ -57,6 +57,7 @@ public final class Problems {
   /** Checks the links between the nodes, and their files on disk. */
   public void checkRestarts(ClusterStatus status, List<RestartReport> reports) {
     RestartProblems.of(status, reports).forEach(this::add);
+    RestartProblems.unchecked(reports).forEach(this::skip);
   }
 
   /** Checks the nodes' certificates and users. */

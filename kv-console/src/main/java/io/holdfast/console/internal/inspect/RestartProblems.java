@@ -20,7 +20,7 @@ public final class RestartProblems {
       if (status.nodes().stream().noneMatch(each -> each.answers() && each.name().equals(node))) {
         continue;
       }
-      if (!report.refusal().isEmpty()) {
+      if (!report.refusal().isEmpty() && !report.isUnchecked()) {
         problems.add(
             problem(
                 Kind.NODE_FILES_REFUSED,
@@ -57,6 +57,20 @@ public final class RestartProblems {
       }
     }
     return problems;
+  }
+
+  /** Returns the nodes whose files could not be checked, each with the reason. */
+  public static List<String> unchecked(List<RestartReport> reports) {
+    return reports.stream()
+        .filter(RestartReport::isUnchecked)
+        .map(
+            report ->
+                "the files of node %s: %s"
+                    .formatted(
+                        report.node(),
+                        Problems.message(
+                            report.refusal().substring(RestartReport.UNCHECKED.length()))))
+        .toList();
   }
 
   /** A node that reports no certificates is not compared: it may have been unable to read them. */

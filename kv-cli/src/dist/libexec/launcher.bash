@@ -20,11 +20,11 @@ find_java() {
   fi
   java="$(readlink -f "$java")"
   local release="${java%/bin/java}/release" line
-  java_major=17
+  java_major=17 java_known=
   if [ -r "$release" ]; then
     while read -r line; do
       if [[ "$line" =~ ^JAVA_VERSION=\"([0-9]+) ]]; then
-        java_major="${BASH_REMATCH[1]}"
+        java_major="${BASH_REMATCH[1]}" java_known=1
       fi
     done <"$release"
   fi
@@ -95,6 +95,14 @@ size_heap() {
   fi
 }
 
+# Succeeds if the JVM would run in the C locale, and so decode arguments as ASCII. One category that is not installed is enough.
+in_c_locale() {
+  case "${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" in
+    C | POSIX) return 0 ;;
+  esac
+  command -v locale >/dev/null && [ -n "$(locale charmap 2>&1 >/dev/null)" ]
+}
+
 launch() {
   local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage
   local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
@@ -120,7 +128,7 @@ launch() {
   server_options+=(-XX:Tier3InvokeNotifyFreqLog=7)
   server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
   # Before Java 25, sampling the counters for jstat wakes an idle JVM 20 times a second.
-  [ "$java_major" -ge 25 ] || server_options+=(-XX:PerfDataSamplingInterval=1000)
+  [ -z "$java_known" ] || [ "$java_major" -ge 25 ] || server_options+=(-XX:PerfDataSamplingInterval=1000)
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
@@ -136,6 +144,10 @@ launch() {
   export HOLDFAST_JVM="${options[*]}"
   if [ -t 1 ]; then
     export HOLDFAST_TERMINAL=1
+  fi
+  if in_c_locale; then
+    options+=("-Dholdfast.replaced=LC_ALL${LC_ALL+=$LC_ALL}") # 'lock' and 'elect' restore it for their command.
+    { export LC_ALL=C.UTF-8; } 2>/dev/null
   fi
   exec "$java" "${options[@]}" -cp "$class_path" io.holdfast.cli.Holdfast "$@"
 }

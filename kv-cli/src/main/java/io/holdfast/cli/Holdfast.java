@@ -28,11 +28,13 @@ import io.holdfast.cli.support.IntegerConverters;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.OptionHelp;
 import io.holdfast.cli.support.TerminalText;
+import io.holdfast.cli.support.UserLocale;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -97,6 +99,14 @@ public final class Holdfast extends CommandGroup {
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
     Startup.prepare(args);
+    Optional<String> garbled = UserLocale.undecodable(args);
+    if (garbled.isPresent()) {
+      System.err.println(
+          List.of(args).contains("--json")
+              ? Json.error(garbled.get(), ExitCode.USAGE)
+              : "holdfast: " + garbled.get());
+      System.exit(ExitCode.USAGE);
+    }
     StandardOutput output = StandardOutput.install();
     int code = run(args);
     System.out.flush();
@@ -122,6 +132,7 @@ public final class Holdfast extends CommandGroup {
     OptionHelp.install(line);
     line.setParameterExceptionHandler(new UsageErrors());
     line.setStopAtPositional(false);
+    line.setExpandAtFiles(false);
     line.setExecutionExceptionHandler(new FailureHandler(global));
     return line.execute(args);
   }

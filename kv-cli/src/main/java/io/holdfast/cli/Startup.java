@@ -4,6 +4,7 @@ import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.net.remote.internal.connection.ClientLibraries;
+import java.security.Security;
 import java.util.List;
 
 /**
@@ -20,6 +21,7 @@ final class Startup {
     var properties = System.getProperties();
     properties.putIfAbsent("picocli.disable.closures", "true");
     properties.putIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
+    shortenNameCache();
     if (args.length > 0 && args[0].equals("kv")) {
       nameLogProvider();
       DaemonThreads.create("holdfast-preload", Startup::preloadClient).start();
@@ -28,6 +30,23 @@ final class Startup {
       properties.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
       properties.putIfAbsent(
           "org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+    }
+  }
+
+  /**
+   * Nodes get new addresses when they are rescheduled, and a client must find them within a third
+   * of the default lease. The JVM's defaults are 30 s, and 10 s for a failed lookup.
+   */
+  private static void shortenNameCache() {
+    String found = "networkaddress.cache.ttl";
+    if (Security.getProperty(found) == null) {
+      Security.setProperty(found, System.getProperty("sun.net.inetaddr.ttl", "3"));
+    }
+    String failed = "networkaddress.cache.negative.ttl";
+    String configured = Security.getProperty(failed);
+    // The JDK's own java.security file sets 10.
+    if (configured == null || configured.equals("10")) {
+      Security.setProperty(failed, System.getProperty("sun.net.inetaddr.negative.ttl", "1"));
     }
   }
 

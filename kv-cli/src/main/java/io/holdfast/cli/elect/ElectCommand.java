@@ -97,8 +97,8 @@ public final class ElectCommand implements Callable<Integer> {
   private int run(Elections elections, String name, ThreadScheduler scheduler)
       throws InterruptedException {
     var gate = new StartGate<ChildProcess>();
-    var command = new LeaderProcess(words.subList(1, words.size()), lease.grace(), gate);
-    var hook = ShutdownHook.register(gate, elections::close);
+    var command = new LeaderProcess(words.subList(1, words.size()), lease, gate);
+    var hook = ShutdownHook.register(gate, lease.stopTimeout(), elections::close);
     try {
       var once = RunPolicy.DEFAULT.whenReturned(RunPolicy.Then.CLOSE);
       var candidacy =

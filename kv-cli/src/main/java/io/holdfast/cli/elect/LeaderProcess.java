@@ -1,11 +1,11 @@
 package io.holdfast.cli.elect;
 
 import io.holdfast.cli.held.ChildProcess;
+import io.holdfast.cli.held.LeaseOption;
 import io.holdfast.cli.held.ShutdownHook;
 import io.holdfast.cli.held.StartGate;
 import io.holdfast.election.LeaderTask;
 import io.holdfast.election.Leadership;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Runs a child process in each leadership term, until it exits on its own. Thread-safe. */
 final class LeaderProcess implements LeaderTask {
   private final List<String> command;
-  private final Duration grace;
+  private final LeaseOption lease;
   private final StartGate<ChildProcess> gate;
   private final CompletableFuture<Integer> status = new CompletableFuture<>();
   private volatile boolean led;
@@ -21,12 +21,12 @@ final class LeaderProcess implements LeaderTask {
   /**
    * Creates the task.
    *
-   * @param grace how long the process may take to exit after leadership is lost, before SIGKILL
+   * @param lease sets how long the process may take to exit, before SIGKILL
    * @param gate prevents further starts once closed
    */
-  LeaderProcess(List<String> command, Duration grace, StartGate<ChildProcess> gate) {
+  LeaderProcess(List<String> command, LeaseOption lease, StartGate<ChildProcess> gate) {
     this.command = List.copyOf(command);
-    this.grace = grace;
+    this.lease = lease;
     this.gate = gate;
   }
 
@@ -62,9 +62,9 @@ final class LeaderProcess implements LeaderTask {
 
   private void waitFor(ChildProcess child) throws InterruptedException {
     try {
-      status.complete(ShutdownHook.waitFor(child, gate));
+      status.complete(ShutdownHook.waitFor(child, gate, lease.stopTimeout()));
     } catch (InterruptedException revoked) {
-      child.terminate(grace);
+      child.terminate(lease.grace());
       throw revoked;
     }
   }

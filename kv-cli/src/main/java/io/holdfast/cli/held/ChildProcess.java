@@ -1,7 +1,10 @@
 package io.holdfast.cli.held;
 
+import io.holdfast.cli.support.UserLocale;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.time.DurationText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command run under a lock or leadership, together with its descendants. Thread-safe.
@@ -22,6 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final Set<String> LAUNCHER_VARIABLES =
+      Set.of("HOLDFAST_JVM", "HOLDFAST_SERVER_JVM", "HOLDFAST_TERMINAL");
 
   /** Bounds the wait after SIGKILL, which a process in uninterruptible I/O can outlast. */
   private static final int MAX_POLLS = 100;
@@ -34,6 +41,11 @@ public final class ChildProcess {
    * orphaned.
    */
   private final Set<ProcessHandle> tracked = new LinkedHashSet<>();
+
+  /** When the first call of {@link #stop} sent its signal. */
+  private @Nullable Long stoppedNanos;
+
+  private boolean killAnnounced;
 
   private ChildProcess(Process process, String mark) {
     this.process = process;
@@ -48,6 +60,8 @@ public final class ChildProcess {
   public static ChildProcess start(
       List<String> command, String variable, String held, FencingToken token) {
     var builder = new ProcessBuilder(command).inheritIO();
+    UserLocale.restore(builder.environment());
+    builder.environment().keySet().removeAll(LAUNCHER_VARIABLES);
     builder.environment().put(variable, held);
     builder.environment().put("HOLDFAST_FENCING_TOKEN", token.toString());
     try {
@@ -68,8 +82,54 @@ public final class ChildProcess {
   }
 
   /**
-   * Sends SIGTERM to the process tree, then SIGKILL after {@code grace}, and waits for it to exit.
-   * Idempotent.
+   * Stops the command while its lock is held, and waits for all its processes. Those that run now
+   * get SIGTERM once, however many threads call this. Those that they start to clean up get only
+   * SIGKILL, after {@code timeout}.
+   */
+  void stop(Duration timeout) throws InterruptedException {
+    long deadline = signalOnce() + timeout.toNanos();
+    while (!processTree().isEmpty()) {
+      if (System.nanoTime() - deadline >= 0) {
+        announceKill(timeout, "; --stop-timeout allows more time");
+        kill();
+        return;
+      }
+      TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
+    }
+  }
+
+  private synchronized long signalOnce() {
+    if (stoppedNanos == null) {
+      processTree().forEach(ProcessHandle::destroy);
+      stoppedNanos = System.nanoTime();
+    }
+    return stoppedNanos;
+  }
+
+  /** Prints on another thread, because a blocked standard error must not prevent the kill. */
+  private synchronized void announceKill(Duration waited, String remedy) {
+    if (killAnnounced) {
+      return;
+    }
+    killAnnounced = true;
+    Thread printer =
+        DaemonThreads.create(
+            "holdfast-kill",
+            () ->
+                System.err.println(
+                    "holdfast: the command did not stop within %s; sending SIGKILL%s"
+                        .formatted(DurationText.display(waited), remedy)));
+    printer.start();
+    try {
+      TimeUnit.NANOSECONDS.timedJoin(printer, Math.min(5 * POLL_NANOS, waited.toNanos() / 10));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Stops the command after its lock is lost, and waits for it. Every process gets SIGTERM, even
+   * one that starts later, and SIGKILL after {@code grace}. Idempotent.
    */
   public void terminate(Duration grace) {
     long deadline = System.nanoTime() + grace.toNanos();
@@ -77,6 +137,7 @@ public final class ChildProcess {
     for (Set<ProcessHandle> left = processTree(); !left.isEmpty(); left = processTree()) {
       left.stream().filter(signalled::add).forEach(ProcessHandle::destroy);
       if (System.nanoTime() - deadline >= 0 || !pause()) {
+        announceKill(grace, "");
         kill();
         return;
       }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The {@code --ttl} and {@code --bucket} options of commands that hold a lock. */
+/** The options of commands that hold a lock. */
 public final class LeaseOption {
   /**
    * The fraction of the TTL reserved for stopping the command before the lock can be granted again.
@@ -28,19 +28,34 @@ public final class LeaseOption {
   private Duration ttl = Duration.ofSeconds(10);
 
   @Option(
+      names = "--stop-timeout",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      defaultValue = "5s",
+      description =
+          "How long the command may take to exit when holdfast is stopped, before it gets"
+              + " SIGKILL (default: ${DEFAULT-VALUE}).")
+  private Duration stopTimeout = Duration.ofSeconds(5);
+
+  @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
       description = "Bucket to use, created if missing (default: locks, or elections for elect).")
   private @Nullable String bucket;
 
   /**
-   * Validates the TTL.
+   * Validates the TTL and the stop timeout.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException if it is shorter than 100 ms or longer than a
-   *     day
+   * @throws io.holdfast.kv.InvalidArgumentException if one is out of range
    */
   public void check() {
     Limits.check("--ttl", ttl, MIN_DURATION, MAX_DURATION);
+    Limits.check("--stop-timeout", stopTimeout, Duration.ZERO, MAX_DURATION);
+  }
+
+  /** Returns how long the command may take to exit while the lock is held, before SIGKILL. */
+  public Duration stopTimeout() {
+    return stopTimeout;
   }
 
   /** Returns lock options with this TTL. The caller must close {@code scheduler}. */

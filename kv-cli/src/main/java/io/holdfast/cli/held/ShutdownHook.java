@@ -1,14 +1,13 @@
 package io.holdfast.cli.held;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * On SIGINT or SIGTERM, stops the child command before releasing its lock, so that the command
  * never overlaps with the next holder. Active until closed. Thread-safe.
  */
 public final class ShutdownHook implements AutoCloseable {
-  private static final Duration GRACE = Duration.ofSeconds(5);
-
   private final Thread thread;
 
   private ShutdownHook(Thread thread) {
@@ -19,10 +18,12 @@ public final class ShutdownHook implements AutoCloseable {
    * Registers the hook.
    *
    * @param gate the gate through which the command is started
+   * @param timeout how long the command may take to stop
    * @param release releases the lock or leadership; runs on the hook's thread
    */
-  public static ShutdownHook register(StartGate<ChildProcess> gate, Runnable release) {
-    var thread = new Thread(() -> end(gate, release), "holdfast-shutdown");
+  public static ShutdownHook register(
+      StartGate<ChildProcess> gate, Duration timeout, Runnable release) {
+    var thread = new Thread(() -> end(gate, timeout, release), "holdfast-shutdown");
     Runtime.getRuntime().addShutdownHook(thread);
     return new ShutdownHook(thread);
   }
@@ -31,17 +32,24 @@ public final class ShutdownHook implements AutoCloseable {
    * Waits for {@code child} and returns its exit status. During shutdown it also waits for
    * descendants, which still rely on the lock.
    */
-  public static int waitFor(ChildProcess child, StartGate<ChildProcess> gate)
+  public static int waitFor(ChildProcess child, StartGate<ChildProcess> gate, Duration timeout)
       throws InterruptedException {
     int status = child.waitFor();
     if (gate.isClosed()) {
-      child.terminate(GRACE);
+      child.stop(timeout);
     }
     return status;
   }
 
-  static void end(StartGate<ChildProcess> gate, Runnable release) {
-    gate.close().ifPresent(child -> child.terminate(GRACE));
+  static void end(StartGate<ChildProcess> gate, Duration timeout, Runnable release) {
+    Optional<ChildProcess> child = gate.close();
+    try {
+      if (child.isPresent()) {
+        child.get().stop(timeout);
+      }
+    } catch (InterruptedException e) {
+      child.get().terminate(Duration.ZERO);
+    }
     release.run();
   }
 

@@ -115,7 +115,7 @@ public final class LockCommand implements Callable<Integer> {
         var store = client.connect(scheduler);
         var locks = Locks.on(store, lease.options(scheduler))) {
       var child = new StartGate<ChildProcess>();
-      var hook = ShutdownHook.register(child, locks::close);
+      var hook = ShutdownHook.register(child, lease.stopTimeout(), locks::close);
       try {
         Optional<MutexHandle> held = acquire(locks);
         return held.isPresent() ? runHolding(held.get(), child) : notFree(locks);
@@ -218,7 +218,7 @@ public final class LockCommand implements Callable<Integer> {
     }
     ChildProcess child = started.get();
     held.onLost(reason -> child.terminate(grace));
-    int status = ShutdownHook.waitFor(child, gate);
+    int status = ShutdownHook.waitFor(child, gate, lease.stopTimeout());
     // The release also reveals a loss that happened while this process was paused.
     ReleaseOutcome outcome = held.release();
     if (outcome != ReleaseOutcome.LOST) {

@@ -18,7 +18,6 @@ import io.holdfast.raft.cluster.JoinRequiredException;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.StorageFaultException;
 import java.nio.file.Path;
-import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -170,9 +169,6 @@ public final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     check();
-    // Peers get new addresses when they are rescheduled. The JVM's defaults are 30 and 10 seconds.
-    Security.setProperty("networkaddress.cache.ttl", "5");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     var setup = new ConfigSource(configFile, tls, cluster);
     SighupHandler hangUp = setup.reloadable() && !checkOnly ? SighupHandler.install() : null;
     ServerConfig config = setup.read();

@@ -33,7 +33,7 @@ class ShutdownHookTest {
     scheduler.close();
     var gate = new StartGate<ChildProcess>();
 
-    assertDoesNotThrow(() -> ShutdownHook.end(gate, locks::close));
+    assertDoesNotThrow(() -> ShutdownHook.end(gate, Duration.ofSeconds(5), locks::close));
     assertEquals(
         Optional.empty(),
         gate.start(() -> fail("a command was started behind the signal")),
@@ -53,7 +53,8 @@ class ShutdownHookTest {
           CompletableFuture.supplyAsync(
               () -> gate.start(() -> slowly(starting, signalled, held.token())).orElseThrow());
       starting.await();
-      var hook = new Thread(() -> ShutdownHook.end(gate, locks::close), "hook");
+      var hook =
+          new Thread(() -> ShutdownHook.end(gate, Duration.ofSeconds(5), locks::close), "hook");
       hook.start();
       while (hook.getState() != Thread.State.BLOCKED) {
         assertTrue(hook.isAlive(), "it did not wait for the start");

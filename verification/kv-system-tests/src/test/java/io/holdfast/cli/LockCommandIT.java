@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code ./holdfast lock NAME -- COMMAND} as people run it: from shells, through the launcher. */
 @Tag("G28")
@@ -210,6 +212,85 @@ class LockCommandIT {
     signal("CONT", sleeper);
 
     assertEquals(ExitCode.LOST, sleeper.waitFor(), () -> errors(sleeper));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "LC_ALL=C", "LANG=xx_XX.UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX"})
+  void shouldPassArgumentsAndTheEnvironmentUnchangedWithoutALocale(String locale) throws Exception {
+    Process shell =
+        shell(
+            """
+            word=$(printf 'caf\\303\\251'); show='env | grep -E "^(LANG|LC_|HOLDFAST_JVM)" | sort'
+            got=$(env %s "$0" lock "$word" -- sh -c "echo \\$HOLDFAST_LOCK \\$0 \\$1; $show" "$word" @pom.xml)
+            echo "$got" >&2
+            [ "$got" = "$(echo $word $word @pom.xml; env %s sh -c "$show")" ]
+            """
+                .formatted(locale, locale));
+
+    assertEquals(0, shell.waitFor(), () -> errors(shell));
+  }
+
+  @Test
+  void shouldRefuseUndecodableBytesButNotATypedReplacementCharacter() throws Exception {
+    Process latin1 = shell("exec \"$0\" lock \"$(printf 'caf\\351')\" -- true");
+    assertEquals(ExitCode.USAGE, latin1.waitFor(), () -> errors(latin1));
+    assertTrue(errors(latin1).contains("locale 'C.UTF-8'"), errors(latin1));
+
+    Process typed = shell("exec \"$0\" lock \"$(printf 'caf\\357\\277\\275')\" -- true");
+    assertEquals(0, typed.waitFor(), () -> errors(typed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "elect"})
+  void shouldSignalOnceAndLetTheCleanupRunUntilTheStopTimeout(String command) throws Exception {
+    // The shell exits at once, and leaves its worker to clean up and then to hang.
+    Files.writeString(
+        directory.resolve("worker"),
+        "trap 'echo TERM >>log; sleep 0.2 && echo cleaned >>log' TERM; echo $$;"
+            + " while :; do sleep 0.1; done");
+    Process stopped =
+        shell("exec \"$0\" " + command + " --stop-timeout 2s cleanup -- sh -c 'sh worker & wait'");
+    long worker = Long.parseLong(firstLine(stopped));
+
+    signal("TERM", stopped);
+
+    stopped.waitFor();
+    assertFalse(runs(worker));
+    assertEquals(List.of("TERM", "cleaned"), Files.readAllLines(directory.resolve("log")));
+    assertEquals(
+        1,
+        errors(stopped).lines().filter(line -> line.contains("2 s; sending SIGKILL")).count(),
+        errors(stopped));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "elect"})
+  void shouldNotWaitForTheStopTimeoutOnceTheLockIsLost(String command) throws Exception {
+    String job = "'trap \"touch signalled\" TERM; echo $$; while :; do sleep 0.1; done'";
+    Process stopped =
+        shell("exec \"$0\" " + command + " --ttl 2s --stop-timeout 1h lost -- sh -c " + job);
+    long worker = Long.parseLong(firstLine(stopped));
+    signal("TERM", stopped);
+    Eventually.until(
+        Duration.ofSeconds(30), "the signal", () -> Files.exists(directory.resolve("signalled")));
+
+    server.pause();
+
+    Eventually.until(Duration.ofSeconds(30), "the command is killed", () -> !runs(worker));
+  }
+
+  /** Runs a script without a locale, with the launcher as {@code $0}. */
+  private Process shell(String script) throws IOException {
+    Files.writeString(directory.resolve("pom.xml"), "not an argument");
+    var builder =
+        new ProcessBuilder("sh", "-c", script, LAUNCHER.toString())
+            .directory(directory.toFile())
+            .redirectError(directory.resolve("errors-" + started.size()).toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("LANG.*|LC_.*|HOLDFAST_JVM"));
+    builder.environment().put("HOLDFAST_URL", server.url());
+    Process process = builder.start();
+    started.add(process);
+    return process;
   }
 
   /**

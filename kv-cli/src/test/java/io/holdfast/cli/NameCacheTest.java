@@ -1,0 +1,49 @@
+package io.holdfast.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings are global, so each case has its own JVM. */
+@Timeout(60)
+@Tag("extended")
+class NameCacheTest {
+  @Test
+  void shouldCacheNamesBrieflyUnlessTheUserHasChosen(@TempDir Path directory) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("security"),
+            "networkaddress.cache.ttl=60\nnetworkaddress.cache.negative.ttl=0");
+
+    assertEquals("3 1", cacheSeconds("-Dunrelated=1"));
+    assertEquals("20 1", cacheSeconds("-Dsun.net.inetaddr.ttl=20"));
+    assertEquals("60 0", cacheSeconds("-Djava.security.properties=" + file));
+  }
+
+  private static String cacheSeconds(String option) throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classes = System.getProperty("java.class.path");
+    Process process =
+        new ProcessBuilder(java, option, "-cp", classes, Lock.class.getName()).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  static final class Lock {
+    private Lock() {}
+
+    public static void main(String[] args) {
+      Startup.prepare(new String[] {"lock"});
+      System.out.print(
+          Security.getProperty("networkaddress.cache.ttl")
+              + " "
+              + Security.getProperty("networkaddress.cache.negative.ttl"));
+    }
+  }
+}

@@ -13,7 +13,7 @@ final class MissingRight {
   private static final Pattern WRITING_COMMAND =
       Pattern.compile(
           "holdfast (lock|elect|\\w+ (put|create|update|del|purge|set|import|rollback|stage|promote"
-              + "|drop|evict|resign|trigger|pause|resume))");
+              + "|compact|drop|evict|resign|trigger|pause|resume))");
 
   private static final Pattern MANAGING_COMMAND = Pattern.compile("holdfast kv (add|edit|rm)");
 

@@ -48,6 +48,34 @@ class KvCommandTest {
   }
 
   @Test
+  void shouldStoreAValueThatBeginsWithAnAtSignAsTyped() {
+    done("add", "b");
+    for (String value : new String[] {"@@x7Kq", "@pom.xml", "@src"}) {
+      done("put", "b", "k", value);
+
+      assertEquals(value, done("get", "b", "k", "--raw"));
+    }
+  }
+
+  @Test
+  void shouldCountAndCompactDeletedKeys() {
+    done("add", "b", "--history", "5");
+    done("del", "b", "again");
+    done("put", "b", "again", "v");
+    done("put", "b", "deleted", "v");
+    done("del", "b", "deleted");
+    done("del", "b", "deleted");
+    done("purge", "b", "purged");
+    assertTrue(done("info", "b", "--json").contains("\"deleted_keys\":2,"), kv.printed());
+
+    assertTrue(done("compact", "b").startsWith("removed 0 markers"), kv.printed());
+    assertTrue(done("compact", "b", "--older-than", "0s", "--json").contains("markers_removed"));
+
+    assertTrue(done("info", "b").contains("deleted keys   0\n"), kv.printed());
+    assertTrue(kv.printed().contains("\nkeys           1\n"), kv.printed());
+  }
+
+  @Test
   void shouldPrintOnlyTheValueInRawMode() {
     done("add", "b");
     done("put", "b", "k", "v");

@@ -1,8 +1,11 @@
 package io.holdfast.kv;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 
 /**
  * A named set of keys with revisions, history, conditional writes, TTLs and watches. Thread-safe.
@@ -498,5 +501,54 @@ public interface Bucket {
    */
   default Listing<RangeResult> ranges(List<KeyRange> ranges) throws InterruptedException {
     return Waiting.on(rangesAsync(ranges));
+  }
+
+  /**
+   * Removes the markers of deleted keys and the history before them, asynchronously, to free their
+   * quota. Live keys and their history stay. So do markers that expire within a minute of their
+   * write, and the last minute's markers in a bucket of locks.
+   *
+   * <p>This makes many requests, so the request timeout does not bound it. Cancelling the stage
+   * stops it. After a failure some markers are gone, and the call can be repeated. Do not recreate
+   * or restore the bucket meanwhile.
+   *
+   * <p>The default implementation fails with {@link InvalidArgumentException}. A wrapper must
+   * forward this method.
+   *
+   * @param olderThan the minimum age of a marker by this process's clock; zero selects all
+   * @param progress receives the number of markers removed so far, on a callback thread
+   * @return the number of markers removed
+   */
+  default CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
+    return CompletableFuture.failedFuture(
+        new InvalidArgumentException(
+            "cannot compact bucket '%s': %s does not implement compactAsync; use the store's own bucket"
+                .formatted(name(), getClass().getName())));
+  }
+
+  /**
+   * Removes the markers of deleted keys; see {@link #compactAsync}.
+   *
+   * @param olderThan the minimum age of a marker; zero selects all
+   * @return the number of markers removed
+   * @throws InterruptedException if interrupted while waiting, which stops the compaction
+   */
+  default long compact(Duration olderThan) throws InterruptedException {
+    var running = compactAsync(olderThan, removed -> {}).toCompletableFuture();
+    try {
+      return Waiting.on(running);
+    } finally {
+      running.cancel(false);
+    }
+  }
+
+  /**
+   * Removes the markers of keys deleted over 30 minutes ago; see {@link #compactAsync}.
+   *
+   * @return the number of markers removed
+   * @throws InterruptedException if interrupted while waiting, which stops the compaction
+   */
+  default long compact() throws InterruptedException {
+    return compact(Duration.ofMinutes(30));
   }
 }

@@ -5,11 +5,18 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketStatus;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.net.remote.internal.bucket.RemoteBucket;
 import picocli.CommandLine.Command;
 
 /** Prints a bucket's size and settings. */
 @Command(name = "info", aliases = "status", description = "Show a bucket's size and settings.")
 final class InfoCommand extends BucketCommand {
+  /** Listing more keys would take seconds. */
+  private static final long MAX_LISTED = 50_000;
+
   @Override
   protected int with(Bucket bucket) throws Exception {
     var status = bucket.status();
@@ -21,6 +28,10 @@ final class InfoCommand extends BucketCommand {
     fields.put("bytes", status.bytes());
     fields.put("last_revision", status.lastRevision());
     fields.put("history", config.history());
+    long deleted = deletedKeys(bucket, status);
+    if (deleted >= 0) {
+      fields.put("deleted_keys", deleted);
+    }
     if (json()) {
       fields.put("ttl_ms", config.ttl().toMillis());
       fields.put("marker_ttl_ms", config.limitMarkerTtl().toMillis());
@@ -39,5 +50,17 @@ final class InfoCommand extends BucketCommand {
               out().println("%-14s %s".formatted(name.replace('_', ' '), value).strip()));
     }
     return ExitCode.DONE;
+  }
+
+  /** Lists the live keys if the server has no count. Returns -1 if that is too slow, or fails. */
+  private static long deletedKeys(Bucket bucket, BucketStatus status) throws InterruptedException {
+    try {
+      long counted = bucket instanceof RemoteBucket remote ? Waiting.on(remote.deletedKeys()) : -1;
+      return counted >= 0 || status.entries() > MAX_LISTED
+          ? counted
+          : Math.max(0, status.keys() - bucket.keys().items().size());
+    } catch (HoldfastException deniedOrSlow) {
+      return -1;
+    }
   }
 }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
       UpdateCommand.class,
       DelCommand.class,
       PurgeCommand.class,
+      CompactCommand.class,
       WatchCommand.class,
       HistoryCommand.class,
       RmCommand.class,

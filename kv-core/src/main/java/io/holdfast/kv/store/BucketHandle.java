@@ -22,11 +22,14 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.Compaction;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 
 /**
  * A handle to a bucket of a {@link LogBackedStore}. It is resolved by name, so it follows a bucket
@@ -35,7 +38,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Blocking writes and gets wait directly on the log's future to avoid a switch to a callback
  * thread.
  */
-final class BucketHandle implements Bucket {
+final class BucketHandle implements Bucket, Compaction.Store {
   private final String name;
   private final LogBackedStore store;
   private final Reads reads;
@@ -153,6 +156,23 @@ final class BucketHandle implements Bucket {
   @Override
   public Transaction.Result commit(Transaction transaction) throws InterruptedException {
     return Waiting.on(transact(transaction));
+  }
+
+  @Override
+  public CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
+    return store.compact(this, olderThan, progress);
+  }
+
+  @Override
+  public CompletionStage<Listing<Entry>> markers(long from, long to) {
+    return reads.markers(name, from, to);
+  }
+
+  @Override
+  public CompletionStage<Long> purgeBelow(String key, long revision) {
+    return store.write(
+        new Command.PurgeEntries(name, key, revision, 0),
+        outcome -> OutcomeMapper.removed(name, outcome));
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.Sender;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -263,6 +265,11 @@ public final class LogBackedStore implements LocalStore {
   /** Returns a future that completes on a callback thread and is safe to expose to users. */
   <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> answer) {
     return requests.onCallbacks(answer);
+  }
+
+  CompletionStage<Long> compact(BucketHandle bucket, Duration olderThan, LongConsumer progress) {
+    return new Compaction(bucket, bucket, callbacks, progress)
+        .start(olderThan, scheduler.clock().wallTime());
   }
 
   Watch watch(String bucket, WatchOptions options, WatchListener listener) {

@@ -67,6 +67,13 @@ final class OutcomeMapper {
     throw failure(bucket, refusal);
   }
 
+  static long removed(String bucket, Outcome outcome) {
+    if (outcome instanceof Outcome.Removed removed) {
+      return removed.count();
+    }
+    throw failure(bucket, refusal(outcome));
+  }
+
   static NotFoundException noBucket(String bucket) {
     return NotFoundException.ofBucket(bucket);
   }

@@ -10,6 +10,7 @@ import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.state.LiveEntries;
 import io.holdfast.kv.state.StateMachine;
@@ -114,6 +115,23 @@ final class Reads {
   CompletableFuture<BucketStatus> status(String bucket) {
     return afterBarrier(
         RequestKind.STATUS, () -> "status of bucket '" + bucket + "'", () -> view(bucket).status());
+  }
+
+  /** See {@link Compaction.Store#markers}. Scans on the calling thread. */
+  CompletionStage<Listing<Entry>> markers(String bucket, long from, long to) {
+    return now(
+        () -> {
+          BucketView view = view(bucket);
+          var found = new ArrayList<Entry>();
+          for (Entry next = view.next(from, ">");
+              next != null && next.revision() <= to;
+              next = view.next(next.revision() + 1, ">")) {
+            if (next.isMarker() && found.add(next) && found.size() == Compaction.PAGE) {
+              return new Listing<>(found, next.revision());
+            }
+          }
+          return new Listing<>(found, to);
+        });
   }
 
   CompletableFuture<List<BucketStatus>> statuses() {

@@ -17,6 +17,7 @@ final class Contents {
 
   private long entries;
   private long keys;
+  private long deletedKeys;
   private long bytes;
   private long surcharge;
   private long shortLivedMarkerBytes;
@@ -43,6 +44,10 @@ final class Contents {
     return keys;
   }
 
+  long deletedKeys() {
+    return deletedKeys;
+  }
+
   long shortLivedMarkerBytes() {
     return shortLivedMarkerBytes;
   }
@@ -60,6 +65,7 @@ final class Contents {
     index.put(stored);
     traces.put(new KeyTrace(stored));
     keys++;
+    deletedKeys += markers(stored);
     entries++;
     bytes += stored.size();
     surcharge += StateUsage.surcharge(stored);
@@ -69,6 +75,7 @@ final class Contents {
   /** Appends an entry to a key and removes the key's {@code surplus} oldest entries. */
   void append(KeyTrace trace, StoredEntry stored, int surplus) {
     index.put(stored);
+    deletedKeys += markers(stored) - markers(trace.newest());
     traces.put(trace.plus(stored, surplus));
     entries++;
     bytes += stored.size();
@@ -84,6 +91,7 @@ final class Contents {
   /** Removes an entry and returns the key's remaining history, or null if empty. */
   @Nullable KeyTrace remove(KeyTrace trace, StoredEntry stored) {
     KeyTrace left = trace.count() == 1 ? null : trace.without(stored);
+    deletedKeys += (left == null ? 0 : markers(left.newest())) - markers(trace.newest());
     if (left == null) {
       traces.remove(stored.key());
       keys--;
@@ -98,6 +106,10 @@ final class Contents {
   void replaceNewest(KeyTrace trace, StoredEntry after) {
     index.put(after);
     traces.put(trace.withNewest(after));
+  }
+
+  private static int markers(StoredEntry stored) {
+    return stored.isMarker() ? 1 : 0;
   }
 
   private void forget(StoredEntry stored) {

@@ -36,6 +36,7 @@ public final class EntryTable implements BucketView {
   private final CursorNotifier signals = new CursorNotifier();
 
   private volatile PublishedState published;
+  private volatile long deletedKeys;
   private volatile boolean gone;
   private volatile @Nullable Throwable failure;
   private volatile Map<String, SourcePosition> sourcePositions = Map.of();
@@ -96,6 +97,11 @@ public final class EntryTable implements BucketView {
   /** Publishes a thread-safe map of the durable consumers. */
   public void consumers(Map<String, StoredConsumer> byName) {
     consumers = Collections.unmodifiableMap(byName);
+  }
+
+  /** Returns the number of keys whose newest entry is a marker. Thread-safe. */
+  public long deletedKeys() {
+    return deletedKeys;
   }
 
   @Override
@@ -259,6 +265,7 @@ public final class EntryTable implements BucketView {
   }
 
   private void publish(Contents now, BucketConfig config, long lastRevision) {
+    deletedKeys = now.deletedKeys();
     published =
         new PublishedState(
             now, config, lastRevision, losses, now.entries(), now.keys(), now.bytes());

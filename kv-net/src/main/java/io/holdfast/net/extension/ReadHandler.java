@@ -11,6 +11,7 @@ import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyFilter;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.internal.BarrierReads;
@@ -46,7 +47,8 @@ final class ReadHandler {
         .readBarrier()
         .thenApplyAsync(
             fenced -> {
-              var status = bucket(bucket).status();
+              var view = bucket(bucket);
+              var status = view.status();
               long leaseNowMillis = store.leaseNow().nanos() / 1_000_000;
               return new StatusReply(
                       status.incarnation(),
@@ -54,7 +56,7 @@ final class ReadHandler {
                       status.traceFloor(),
                       leaseNowMillis,
                       store.view().lockDelay(bucket, store.leaseNow().nanos()).toMillis())
-                  .toReply();
+                  .toReply(view instanceof EntryTable table ? table.deletedKeys() : -1);
             },
             readers);
   }

@@ -26,13 +26,19 @@ public record StatusReply(
 
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
+    return toReply(-1);
+  }
+
+  /** Also reports the number of deleted keys, unless it is -1. */
+  Bytes toReply(long deletedKeys) {
     return JsonBody.of(
         body ->
             body.number("incarnation", incarnation)
                 .number("last_revision", lastRevision)
                 .number("trace_floor", traceFloor)
                 .number("lease_now_ms", leaseNowMillis)
-                .optionalNumber("lock_delay_ms", lockDelayMillis, 0));
+                .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
+                .optionalNumber("deleted_keys", deletedKeys, -1));
   }
 
   /** Decodes a successful reply. */

@@ -64,6 +64,7 @@ public final class RemoteStore implements KeyValueStore {
   private final Requester requester;
   private final StreamClient streams;
   private final WatchManager watches;
+  private final ConsumerListing consumers;
   private final Reads reads;
   private final Writes writes;
   private final RemoteBucket.Direct direct;
@@ -87,7 +88,7 @@ public final class RemoteStore implements KeyValueStore {
     var features = new ServerFeatures(transport, holdfast);
     this.streams = new StreamClient(requester, features);
     this.watches = new WatchManager(transport, requester, streams, scheduler, options, features);
-    var consumers = new ConsumerListing(watches, scheduler, options.requestTimeout());
+    this.consumers = new ConsumerListing(watches, scheduler, options.requestTimeout());
     var digests = new ConsumerDigests(watches, consumers);
     this.reads =
         holdfast
@@ -270,7 +271,7 @@ public final class RemoteStore implements KeyValueStore {
   }
 
   private Bucket bucketOf(String name) {
-    return new RemoteBucket(name, reads, writes, streams, watches, direct, callbacks);
+    return new RemoteBucket(name, reads, writes, streams, watches, consumers, direct, callbacks);
   }
 
   @Override

@@ -93,6 +93,7 @@ class JsonPageTest {
       printed.put("kv purge", kv(url, "purge", "b", "k"));
       printed.putAll(configCommands(node));
       printed.put("kv copy", kv(url, "copy", "b", "copied", "--to", url));
+      printed.put("kv compact", kv(url, "compact", "b"));
       printed.put("kv rm", kv(url, "rm", "b"));
       printed.putAll(lockCommands(node));
       printed.putAll(jobCommands(node));

@@ -20,6 +20,8 @@ final class QuotaProblems {
   private static final int HEAP_PER_QUOTA = 4;
   private static final int MAX_BUCKETS_NAMED = 3;
 
+  private static final String DELETE = "Delete keys and run 'holdfast kv compact BUCKET'";
+
   private QuotaProblems() {}
 
   static Optional<Problem> of(QuotaStatus status, List<BucketStatus> buckets) {
@@ -30,9 +32,9 @@ final class QuotaProblems {
     long wantedMib = 2 * used / MIB + 1;
     long safeMib = Math.min(wantedMib, status.maxSafeQuota() / MIB);
     if (used <= NEARLY_FULL * safeMib * MIB) {
-      return problem(status, "Delete keys, or raise the quota", "holdfast quota " + safeMib + "m");
+      return problem(status, DELETE + ", or raise the quota", "holdfast quota " + safeMib + "m");
     }
-    String delete = "Delete keys" + largest(buckets);
+    String delete = DELETE + largest(buckets);
     String heap = HEAP_PER_QUOTA * wantedMib + " MiB";
     return problem(
         status,

@@ -27,7 +27,7 @@ public final class RefusalText {
           "bucket '%s' would use %s bytes with '%s', but its limit is %s: delete keys or raise its max bytes"
               .formatted(bucket, refusal.actual(), subject, refusal.expected());
       case QUOTA_EXCEEDED ->
-          "quota exceeded for %s: the store would use %s bytes, but its quota is %s: delete or purge keys, or raise the quota (holdfast quota SIZE)"
+          "quota exceeded for %s: the store would use %s bytes, but its quota is %s: delete keys and remove their markers (holdfast kv compact BUCKET), or raise the quota (holdfast quota SIZE)"
               .formatted(
                   subject.equals(bucket) ? "bucket '" + bucket + "'" : "key " + target,
                   refusal.actual(),

@@ -18,11 +18,13 @@ import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.testkit.simulation.RemoteCalls.Effect;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** A bucket handle that sends each call over the simulated network. */
@@ -144,6 +146,11 @@ final class SimulatedBucket implements Bucket {
     return write(
         () -> "commit " + transaction.conditions() + " " + transaction.operations(),
         bucket -> bucket.commitAsync(transaction));
+  }
+
+  @Override
+  public CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
+    return write(() -> "compact " + name, bucket -> bucket.compactAsync(olderThan, progress));
   }
 
   @Override

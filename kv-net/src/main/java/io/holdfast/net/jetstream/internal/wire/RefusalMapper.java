@@ -28,7 +28,7 @@ public final class RefusalMapper {
                   + refusal.actual()
                   + " bytes, the quota is "
                   + refusal.expected()
-                  + "; delete or purge keys, or raise the quota");
+                  + "; delete keys and remove their markers (holdfast kv compact BUCKET), or raise the quota");
       default -> new ApiError(500, 10077, refusal.code() + ": " + refusal.subject());
     };
   }

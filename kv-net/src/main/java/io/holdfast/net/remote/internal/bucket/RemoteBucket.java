@@ -19,22 +19,28 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.ApplicationHeaders;
 import io.holdfast.kv.command.CommandRules;
+import io.holdfast.kv.internal.Compaction;
 import io.holdfast.net.remote.internal.request.ApiFutures;
+import io.holdfast.net.remote.internal.request.CallbackExecutor;
 import io.holdfast.net.remote.internal.request.StreamClient;
+import io.holdfast.net.remote.internal.watch.ConsumerListing;
 import io.holdfast.net.remote.internal.watch.WatchManager;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket of a remote store. Thread-safe. */
-public final class RemoteBucket implements Bucket {
+public final class RemoteBucket implements Bucket, Compaction.Store {
   private final String name;
   private final Reads reads;
   private final Writes writes;
   private final StreamClient streams;
   private final WatchManager watches;
+  private final ConsumerListing consumers;
   private final @Nullable Direct direct;
   private final Executor listenerExecutor;
 
@@ -50,6 +56,7 @@ public final class RemoteBucket implements Bucket {
       Writes writes,
       StreamClient streams,
       WatchManager watches,
+      ConsumerListing consumers,
       @Nullable Direct direct,
       Executor listenerExecutor) {
     this.name = name;
@@ -57,6 +64,7 @@ public final class RemoteBucket implements Bucket {
     this.writes = writes;
     this.streams = streams;
     this.watches = watches;
+    this.consumers = consumers;
     this.direct = direct;
     this.listenerExecutor = listenerExecutor;
   }
@@ -69,7 +77,7 @@ public final class RemoteBucket implements Bucket {
     return direct == null
         ? this
         : new RemoteBucket(
-            name, direct.reads, direct.writes, streams, watches, null, Runnable::run);
+            name, direct.reads, direct.writes, streams, watches, consumers, null, Runnable::run);
   }
 
   @Override
@@ -171,6 +179,27 @@ public final class RemoteBucket implements Bucket {
   @Override
   public CompletionStage<BucketStatus> statusAsync() {
     return ApiFutures.of(streams.status(name));
+  }
+
+  /** See {@link StreamClient#deletedKeys}. */
+  public CompletionStage<Long> deletedKeys() {
+    return ApiFutures.of(streams.deletedKeys(name));
+  }
+
+  @Override
+  public CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
+    return new Compaction(this, this, new CallbackExecutor(watches.scheduler()), progress)
+        .start(olderThan, watches.scheduler().clock().wallTime());
+  }
+
+  @Override
+  public CompletionStage<Listing<Entry>> markers(long from, long to) {
+    return ApiFutures.of(consumers.markers(name, from, to));
+  }
+
+  @Override
+  public CompletionStage<Long> purgeBelow(String key, long revision) {
+    return ApiFutures.of(streams.purge(name, key, revision));
   }
 
   @Override

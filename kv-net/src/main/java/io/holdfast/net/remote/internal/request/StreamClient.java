@@ -125,6 +125,31 @@ public final class StreamClient {
             StreamJson.status(fields, bucketState.incarnation(), bucketState.traceFloor()));
   }
 
+  /** Removes the entries of a key below a revision. A late duplicate finds nothing to remove. */
+  public CompletionStage<Long> purge(String bucket, String key, long below) {
+    var message =
+        new Outgoing(
+            API + "STREAM.PURGE." + StreamJson.stream(bucket),
+            JsonBody.of(
+                body ->
+                    body.text("filter", StreamJson.keyPrefix(bucket) + key).number("seq", below)));
+    return requester
+        .send(
+            new Call(
+                "compact bucket '" + bucket + "'", Lane.NORMAL, Effect.IDEMPOTENT, left -> message))
+        .thenApply(reply -> result(reply, bucket).number("purged", 0));
+  }
+
+  /** Returns the number of deleted keys, or -1 if the server does not count them. */
+  public CompletionStage<Long> deletedKeys(String bucket) {
+    var message = new Outgoing(ExtensionSubject.of(Verb.STATUS, bucket), STATUS_BODY);
+    return !server.holdfast()
+        ? CompletableFuture.completedFuture(-1L)
+        : requester
+            .send(Call.read("look up bucket '" + bucket + "'", message))
+            .thenApply(reply -> result(reply, bucket).number("deleted_keys", -1));
+  }
+
   public CompletionStage<BucketState> bucketState(String bucket, Lane lane) {
     String description = "look up bucket '" + bucket + "'";
     if (!server.holdfast()) {

@@ -10,6 +10,7 @@ import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -65,6 +66,15 @@ public final class ConsumerListing {
     var all = new ArrayList<Entry>();
     return collect(bucket, new WatchOptions(filters, Start.HISTORY, true, values), new All(all))
         .thenApply(revision -> new Listing<>(all, revision));
+  }
+
+  /** See {@link Compaction.Store#markers}. */
+  public CompletionStage<Listing<Entry>> markers(String bucket, long from, long to) {
+    var page = new Markers(from, to, new ArrayList<>());
+    Start start = from == 1 ? Start.HISTORY : Start.from(from);
+    return collect(bucket, new WatchOptions(List.of(">"), start, true, false), page)
+        .thenApply(
+            end -> new Listing<>(page.found, page.found.size() < Compaction.PAGE ? to : end));
   }
 
   private CompletionStage<Long> collect(String bucket, WatchOptions options, Sink sink) {
@@ -130,6 +140,31 @@ public final class ConsumerListing {
     void accept(Entry entry);
 
     void clear();
+
+    /** Returns whether the listing ends early, after {@code last}. */
+    default boolean endsAt(Entry last) {
+      return false;
+    }
+  }
+
+  private record Markers(long from, long to, List<Entry> found) implements Sink {
+    @Override
+    public void accept(Entry entry) {
+      // A resync starts again from the first revision.
+      if (entry.isMarker() && entry.revision() >= from && entry.revision() <= to) {
+        found.add(entry);
+      }
+    }
+
+    @Override
+    public void clear() {
+      found.clear();
+    }
+
+    @Override
+    public boolean endsAt(Entry last) {
+      return found.size() == Compaction.PAGE || last.revision() >= to;
+    }
   }
 
   private record Newest(Map<String, Entry> byKey) implements Sink {
@@ -165,6 +200,9 @@ public final class ConsumerListing {
       if (!done.isDone()) {
         seen.incrementAndGet();
         sink.accept(entry);
+        if (sink.endsAt(entry)) {
+          done.complete(entry.revision());
+        }
       }
     }
 

@@ -166,7 +166,7 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
     return streams;
   }
 
-  Scheduler scheduler() {
+  public Scheduler scheduler() {
     return scheduler;
   }
 

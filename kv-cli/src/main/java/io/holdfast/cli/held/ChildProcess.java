@@ -88,7 +88,7 @@ public final class ChildProcess {
    */
   void stop(Duration timeout) throws InterruptedException {
     long deadline = signalOnce() + timeout.toNanos();
-    while (!processTree().isEmpty()) {
+    while (hasProcesses()) {
       if (System.nanoTime() - deadline >= 0) {
         announceKill(timeout, "; --stop-timeout allows more time");
         kill();
@@ -96,6 +96,10 @@ public final class ChildProcess {
       }
       TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
     }
+  }
+
+  boolean hasProcesses() {
+    return !processTree().isEmpty();
   }
 
   private synchronized long signalOnce() {

@@ -2,12 +2,15 @@ package io.holdfast.cli.held;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * On SIGINT or SIGTERM, stops the child command before releasing its lock, so that the command
  * never overlaps with the next holder. Active until closed. Thread-safe.
  */
 public final class ShutdownHook implements AutoCloseable {
+  private static final long SIGNAL_MILLIS = 250;
+
   private final Thread thread;
 
   private ShutdownHook(Thread thread) {
@@ -35,6 +38,10 @@ public final class ShutdownHook implements AutoCloseable {
   public static int waitFor(ChildProcess child, StartGate<ChildProcess> gate, Duration timeout)
       throws InterruptedException {
     int status = child.waitFor();
+    // A signal to the whole process group can end the command before this JVM has reacted to it.
+    if (status != 0 && child.hasProcesses()) {
+      TimeUnit.MILLISECONDS.sleep(SIGNAL_MILLIS);
+    }
     if (gate.isClosed()) {
       child.stop(timeout);
     }

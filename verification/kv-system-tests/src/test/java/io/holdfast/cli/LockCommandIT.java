@@ -279,6 +279,22 @@ class LockCommandIT {
     Eventually.until(Duration.ofSeconds(30), "the command is killed", () -> !runs(worker));
   }
 
+  @Test
+  void shouldWaitForTheWorkersIfASignalToTheProcessGroupEndsTheCommandFirst() throws Exception {
+    Files.writeString(
+        directory.resolve("worker"), "trap '' TERM; echo $$; while :; do sleep 0.1; done");
+    Process stopped =
+        shell("exec setsid \"$0\" lock --stop-timeout 200ms group -- sh -c 'sh worker & wait'");
+    long worker = Long.parseLong(firstLine(stopped));
+
+    new ProcessBuilder("kill", "-TERM", "--", "-" + stopped.pid()).start().waitFor();
+
+    // The next holder must find no worker.
+    Process next =
+        lock("group", "--", "sh", "-c", "! grep -qs '^State:.[^Z]' /proc/" + worker + "/status");
+    assertEquals(0, next.waitFor(), () -> errors(next));
+  }
+
   /** Runs a script without a locale, with the launcher as {@code $0}. */
   private Process shell(String script) throws IOException {
     Files.writeString(directory.resolve("pom.xml"), "not an argument");

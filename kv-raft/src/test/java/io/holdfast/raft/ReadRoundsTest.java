@@ -117,18 +117,36 @@ class ReadRoundsTest {
   @Test
   void shouldKeepANewLeaderWhileAFollowerThatIsBehindReads() throws Exception {
     peers.holdApply(follower, applying);
-    bucket(leader).put("k", "held");
+    // The later entries report the first as committed, so the follower blocks in the old term.
+    for (int i = 0; i < 10; i++) {
+      bucket(leader).put("k", "held");
+    }
     ClusterControl control = nodes.node("n" + third).cluster().orElseThrow();
+    var appends = new AtomicInteger();
+    peers.route(
+        (from, to, request) -> {
+          if (from == third && to == follower && request instanceof AppendEntriesRequest) {
+            appends.incrementAndGet();
+          }
+          return to;
+        });
     peers.depose(leader, third);
-    once(() -> bucket(third).put("k", "elected"));
+    Eventually.until(LONG, "the new leader at the follower", () -> appends.get() > 2);
     long term = control.status().join().term();
-    // Without heartbeats, only the reply to a read reports the last commit to the follower.
-    peers.route((from, to, request) -> to == follower && isHeartbeat(request) ? NOBODY : to);
+    // From here on, only the reply to a read reports commits to the follower.
+    var reads = new AtomicInteger();
+    peers.route(
+        (from, to, request) -> {
+          if (from == follower && request instanceof ReadIndexRequest) {
+            reads.incrementAndGet();
+          }
+          return to == follower && request instanceof AppendEntriesRequest ? NOBODY : to;
+        });
     once(() -> bucket(leader).put("k", "new"));
-    long replies = peers.directReplies();
+    reads.set(0);
 
     CompletableFuture<String> read = readLater(follower);
-    Eventually.until(LONG, "a relayed reply", () -> peers.directReplies() > replies + 1);
+    Eventually.until(LONG, "a repeated read", () -> reads.get() > 1);
     peers.route(FaultyPeers.DIRECT);
     applying.countDown();
 

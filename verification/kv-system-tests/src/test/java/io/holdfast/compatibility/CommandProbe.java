@@ -2,6 +2,7 @@ package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.config.ConfigView;
+import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.Bucket;
@@ -107,10 +108,14 @@ final class CommandProbe {
     json("config drop", "app");
     try (var view = ConfigView.on(store, "app", options -> options.instance("i"))) {
       view.value("k", 0);
+      ((DefaultConfigView) view).reportNeedRestart(List.of("k"));
       Eventually.until(
           Client.TIMEOUT,
-          "a rejected value in config status",
-          () -> json("config status", "app").out().contains("\"reason\""));
+          "a rejected value and a key that needs a restart in config status",
+          () -> {
+            String status = json("config status", "app").out();
+            return status.contains("\"reason\"") && status.contains("\"needsRestart\"");
+          });
     }
     var watch = inBackground(() -> json("config watch", "app", "--count", "1"));
     Eventually.until(

@@ -65,4 +65,15 @@ class NotesTest {
     assertEquals(List.of("partitions/1 30000 0 7 2", "p"), Gzip.read(list.write(), 100));
     assertEquals(list, PartitionList.read(list.write()));
   }
+
+  @Test
+  void shouldReadEveryKindThatAReleaseHasStored() {
+    String kinds =
+        "SITTING_OUT ALL_FAILING NO_SUCCESS OVERDUE FAILED SLOW STARVED RETRYING STOPPING KEPT DELAYED";
+    for (String kind : kinds.split(" ", -1)) {
+      var notes = Notes.read(Gzip.write("notes/1 s m\n" + kind + " p why\n"));
+
+      assertEquals(List.of(new Notes.Note(Notes.Kind.valueOf(kind), "p", "why")), notes.all());
+    }
+  }
 }

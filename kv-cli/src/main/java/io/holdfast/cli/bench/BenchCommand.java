@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = {
-      "Benchmark a server through unmodified NATS clients.",
+      "Benchmark a server: keys through jnats, and locks through Holdfast's client.",
       "Without --url, starts a durable server in a temporary directory and removes it afterwards."
     },
     footer = "%nExits with 1 if any operation failed.")

@@ -30,7 +30,7 @@ class AuthenticationHandlerTest {
   private static final AccessRules USERS =
       AccessRules.ofUsers(List.of(User.withPassword("hashed", HASHED, Permissions.ALL)));
 
-  /** Else a client could have this server keep whatever it sends while its password is checked. */
+  /** Otherwise the server would buffer unlimited input while it checks a password. */
   @Test
   void shouldPauseReadingWhileALoginIsVerified() throws Exception {
     var goOn = new CountDownLatch(1);

@@ -204,7 +204,7 @@ class HistoryTest {
     }
   }
 
-  /** The same with one read that shows the value before: mostly refused, or it says nothing. */
+  /** A stale read can still be valid if it overlaps the later writes, so not all are refused. */
   @Test
   void shouldRefuseMostHistoriesInWhichOneReadIsStale() {
     int refused = 0;
@@ -277,7 +277,7 @@ class HistoryTest {
       values.add(next);
     }
 
-    /** The last read that can be told of shows what was there two writes before. */
+    /** Makes the last eligible read four values stale. Returns false if there is none. */
     boolean makeOneReadStale(List<Op> changed) {
       for (int i = changed.size() - 1; i >= 0; i--) {
         Op op = changed.get(i);

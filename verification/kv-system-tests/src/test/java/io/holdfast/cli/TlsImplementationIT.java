@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.testkit.TestAuthority;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ class TlsImplementationIT {
     var accepted = new ArrayList<String>();
     for (String suite : List.of(TLS13_128, TLS13_256, TLS12_128, TLS12_256)) {
       try (var socket =
-          (SSLSocket) sockets.createSocket(InetAddress.getByName("127.0.0.1"), server.port())) {
+          (SSLSocket) sockets.createSocket("127.0.0.1", server.port())) {
         socket.setEnabledCipherSuites(new String[] {suite});
         socket.setEnabledProtocols(new String[] {suite.contains("WITH") ? "TLSv1.2" : "TLSv1.3"});
         if (socket.getInputStream().read() == 'I') {

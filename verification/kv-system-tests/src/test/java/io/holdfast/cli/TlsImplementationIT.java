@@ -104,8 +104,7 @@ class TlsImplementationIT {
     var sockets = ClientTls.SYSTEM.trust(authority.certificate()).context().getSocketFactory();
     var accepted = new ArrayList<String>();
     for (String suite : List.of(TLS13_128, TLS13_256, TLS12_128, TLS12_256)) {
-      try (var socket =
-          (SSLSocket) sockets.createSocket("127.0.0.1", server.port())) {
+      try (var socket = (SSLSocket) sockets.createSocket("127.0.0.1", server.port())) {
         socket.setEnabledCipherSuites(new String[] {suite});
         socket.setEnabledProtocols(new String[] {suite.contains("WITH") ? "TLSv1.2" : "TLSv1.3"});
         if (socket.getInputStream().read() == 'I') {

@@ -12,9 +12,11 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.LeadershipEvent.Granted;
 import io.holdfast.spring.internal.method.ApplicationLeader;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -140,6 +142,24 @@ class BackgroundWorkTest {
   static class GeneralListener extends Chores {
     @EventListener
     void log(PayloadApplicationEvent<?> event) {}
+  }
+
+  static class Prepared extends Chores {
+    @EventListener
+    void prepare(Granted event) {}
+  }
+
+  public interface Source<T> {}
+
+  public static class Supplying implements Source<Locale> {}
+
+  static class WithLibraryBean {
+    static Object bean;
+
+    @Bean
+    Object library() {
+      return bean;
+    }
   }
 
   static class WithLateJob {
@@ -277,6 +297,44 @@ class BackgroundWorkTest {
       assertNull(follower.getBean(Chores.class).emit().block());
       assertNull(later.getBean(Chores.class).emit().block());
       assertEquals(1, log.count("call is skipped"));
+    }
+  }
+
+  @Test
+  void shouldNotMakeACallWaitIfAListenerMethodPreparesIt() throws Exception {
+    String[] same = {SHARED, "holdfast.leader.election=prepared", "holdfast.owner=same"};
+    try (var log = new CapturedLog();
+        var leader = Applications.start(Prepared.class, same)) {
+      Applications.await(
+          "a term", () -> leader.getBean(ApplicationLeader.class).term().isPresent());
+      try (var follower = Applications.start(Prepared.class, same)) {
+        assertNull(follower.getBean(Prepared.class).emit().block());
+      }
+      assertEquals(0, log.count("call is skipped"));
+    }
+  }
+
+  @Test
+  void shouldStartWithABeanWhoseTypeArgumentIsMissing() throws Exception {
+    // As with an optional library that is absent.
+    String file = Supplying.class.getName().replace('.', '/') + ".class";
+    byte[] bytes;
+    try (var in = getClass().getClassLoader().getResourceAsStream(file)) {
+      bytes =
+          new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
+              .replace("java/util/Locale", "java/util/Absent")
+              .getBytes(StandardCharsets.ISO_8859_1);
+    }
+    Class<?> type =
+        new ClassLoader(getClass().getClassLoader()) {
+          Class<?> define() {
+            return defineClass(null, bytes, 0, bytes.length);
+          }
+        }.define();
+    WithLibraryBean.bean = type.getConstructor().newInstance();
+
+    try (var context = Applications.start(WithLibraryBean.class, Applications.MEMORY)) {
+      assertTrue(context.isRunning());
     }
   }
 

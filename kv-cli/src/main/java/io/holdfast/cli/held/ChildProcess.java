@@ -104,10 +104,31 @@ public final class ChildProcess {
 
   private synchronized long signalOnce() {
     if (stoppedNanos == null) {
-      processTree().forEach(ProcessHandle::destroy);
+      Set<ProcessHandle> listed = processTree();
+      long newest = newestPid();
+      for (ProcessHandle each : listed) {
+        each.destroy();
+      }
       stoppedNanos = System.nanoTime();
+      // What started between the listing and the signal is not cleanup.
+      for (ProcessHandle each : processTree()) {
+        if (each.pid() <= newest && !listed.contains(each)) {
+          List<ProcessHandle> descendants = each.descendants().toList();
+          each.destroy();
+          descendants.forEach(ProcessHandle::destroy);
+        }
+      }
     }
     return stoppedNanos;
+  }
+
+  /** Returns the ID that Linux gave to a process last, or 0 if that is unknown. */
+  private static long newestPid() {
+    try {
+      return Long.parseLong(Files.readAllLines(PROCESSES.resolve("sys/kernel/ns_last_pid")).get(0));
+    } catch (IOException | RuntimeException unknown) {
+      return 0;
+    }
   }
 
   /** Prints on another thread, because a blocked standard error must not prevent the kill. */

@@ -295,6 +295,18 @@ class LockCommandIT {
     assertEquals(0, next.waitFor(), () -> errors(next));
   }
 
+  @Test
+  void shouldSignalWorkersThatStartWhileTheCommandIsBeingStopped() throws Exception {
+    String job = "'echo $$; for i in $(seq 300); do sleep 60 & sleep 0.01; done; wait'";
+    Process stopped = shell("exec \"$0\" lock --stop-timeout 10s burst -- sh -c " + job);
+    firstLine(stopped);
+
+    signal("TERM", stopped);
+
+    stopped.waitFor();
+    assertFalse(errors(stopped).contains("SIGKILL"), errors(stopped));
+  }
+
   /** Runs a script without a locale, with the launcher as {@code $0}. */
   private Process shell(String script) throws IOException {
     Files.writeString(directory.resolve("pom.xml"), "not an argument");

@@ -82,6 +82,11 @@ final class BoringSsl {
               defaults.stream().filter(suites::contains).toArray(String[]::new));
     }
     SslContext context = builder.build();
+    // Given no suite for TLS 1.2, it would enable all of them.
+    require(
+        !protocols.contains("TLSv1.2")
+            || context.cipherSuites().stream().anyMatch(suite -> suite.contains("_WITH_")),
+        "the JDK disables all of BoringSSL's suites for TLS 1.2");
     handshake(context, protocols);
     return context;
   }

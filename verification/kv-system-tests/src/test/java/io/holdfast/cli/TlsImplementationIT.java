@@ -44,6 +44,7 @@ class TlsImplementationIT {
   @ParameterizedTest
   @CsvSource({
     "TLSv1.2, BoringSSL, " + TLS13_128 + " " + TLS13_256,
+    "'ECDHE_ECDSA, ECDHE_RSA, RSA', the JDK, " + TLS13_128 + " " + TLS13_256,
     "TLSv1.3, BoringSSL, " + TLS12_128 + " " + TLS12_256,
     TLS12_128 + ", BoringSSL, " + TLS13_128 + " " + TLS13_256 + " " + TLS12_256,
     TLS13_128 + ", the JDK, " + TLS13_256 + " " + TLS12_128 + " " + TLS12_256

@@ -124,7 +124,7 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
               + oldest
               + " because it keeps "
               + status.config().history()
-              + " values per key. Run 'holdfast kv edit "
+              + " values per key, or was compacted. Run 'holdfast kv edit "
               + name()
               + " --history 20' to keep more from now on");
     }

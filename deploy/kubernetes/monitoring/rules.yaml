@@ -21,8 +21,8 @@ spec:
             summary: "Problems of kind {{ $labels.kind }}: {{ $value }}. Run 'holdfast status' for details and repairs."
         - alert: HoldfastAbsent
           expr: >-
-            (count by (job, namespace, cluster) (last_over_time(holdfast_problems[1d]))
-            unless count by (job, namespace, cluster) (holdfast_problems))
+            (count by (job, namespace, kubernetes_namespace, cluster) (last_over_time(holdfast_problems[1d]))
+            unless count by (job, namespace, kubernetes_namespace, cluster) (holdfast_problems))
             or on () absent(holdfast_problems)
           for: 1m
           labels: {severity: critical}

@@ -15,7 +15,10 @@ final class Findings {
   private final Set<String> ignored = new LinkedHashSet<>();
 
   void error(InvalidArgumentException error) {
-    errors.add(String.valueOf(error.getMessage()));
+    String message = String.valueOf(error.getMessage());
+    if (!message.contains(ServerConfig.UNSET)) {
+      errors.add(message);
+    }
   }
 
   void ignored(String key) {

@@ -100,6 +100,9 @@ public record ServerConfig(
     }
   }
 
+  /** Begins a value that stands in for an unset variable. If it is invalid, it counts as absent. */
+  public static final String UNSET = "$unset.";
+
   /**
    * Parses a configuration file.
    *

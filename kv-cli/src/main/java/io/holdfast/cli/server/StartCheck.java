@@ -2,9 +2,9 @@ package io.holdfast.cli.server;
 
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.tls.PemFiles;
 import io.holdfast.node.internal.RestartCheck.IncompleteException;
 import io.holdfast.raft.PeerTls;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a running server's files on disk, as {@code server --check} does. Thread-safe. */
 final class StartCheck implements Supplier<Optional<PeerTls>> {
-  /** Stands in for the value of an unset variable, and so marks the errors that this causes. */
-  private static final String UNSET = "unset-variable-";
-
   private final ConfigSource setup;
   private final Consumer<ServerConfig> validation;
   private final ConfigReloader reloader;
@@ -66,19 +63,29 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
       changed = setup.read(name -> valueOf(name, unset));
       validation.accept(changed);
     } catch (InvalidArgumentException | ConfigSource.UnreadableException e) {
-      List<String> errors =
-          String.valueOf(e.getMessage()).lines().filter(line -> !line.contains(UNSET)).toList();
-      if (!errors.isEmpty()) {
-        throw new InvalidArgumentException(String.join("\n", errors), e);
+      if (!isUnknown(e.getMessage())) {
+        throw e;
       }
     }
-    if (!unset.isEmpty()) {
-      throw new IncompleteException(
-          "the running process lacks the environment variables %s: set them for the next start"
-              .formatted(unset),
-          peerFiles(changed));
+    if (unset.isEmpty()) {
+      config = changed;
+      return;
     }
-    config = changed;
+    // The validation may have ended early, and a reload ends at the first such variable.
+    setup.files(changed).stream()
+        .filter(file -> !isUnknown(file))
+        .forEach(file -> PemFiles.require("certificate or key", file));
+    if (config.access().requireLogin() && !changed.access().requireLogin()) {
+      throw new InvalidArgumentException(ConfigReloader.NO_USERS);
+    }
+    throw new IncompleteException(
+        "the running process lacks the environment variables %s: set them for the next start"
+            .formatted(unset),
+        isUnknown(peerFiles(changed)) ? null : peerFiles(changed));
+  }
+
+  private static boolean isUnknown(@Nullable Object value) {
+    return String.valueOf(value).contains(ServerConfig.UNSET);
   }
 
   private static String valueOf(String variable, Set<String> unset) {
@@ -87,7 +94,7 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
       return value;
     }
     unset.add(variable);
-    return UNSET + variable;
+    return ServerConfig.UNSET + variable;
   }
 
   private @Nullable PeerTls peerFiles(ServerConfig of) {

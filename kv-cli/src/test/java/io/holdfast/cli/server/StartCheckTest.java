@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code cluster status --check} makes of a running node's edited files. */
 @Timeout(120)
@@ -93,6 +95,26 @@ class StartCheckTest {
 
     String printed = cluster.admin(1, node, CHECK);
     assertTrue(printed.contains("'max_paylaod' is unknown"), printed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node.pem", "\\$HOLDFAST_TEST_UNSET"})
+  void shouldFindAMissingFileBesideAnUnsetVariable(String certificate) throws Exception {
+    edit(text -> text.replaceFirst("\"?node.pem\"?", certificate) + UNSET);
+    cluster.admin(0, node, CHECK);
+
+    edit(text -> text.replaceFirst("node.key", "nod.key"));
+
+    String printed = cluster.admin(1, node, CHECK);
+    assertTrue(printed.contains("nod.key"), printed);
+  }
+
+  @Test
+  void shouldRefuseLostUsersBesideAnUnsetVariable() throws Exception {
+    cluster.write("n1/users.conf", "");
+    edit(text -> text + UNSET);
+
+    assertTrue(cluster.admin(1, node, CHECK).contains("no users"));
   }
 
   @Test

@@ -28,7 +28,7 @@ public final class RestartCheck {
 
     private final transient @Nullable PeerTls next;
 
-    /** {@code next} has the files for peers that a start would probably use. */
+    /** {@code next} has the files for peers that a start would use, or is null if unknown. */
     public IncompleteException(String reason, @Nullable PeerTls next) {
       super(reason);
       this.next = next;
@@ -108,7 +108,7 @@ public final class RestartCheck {
     try {
       return compare(configuration.get().orElse(null), "");
     } catch (IncompleteException e) {
-      return compare(e.next, RestartReport.UNCHECKED + e.getMessage());
+      return compare(e.next == null ? peerFiles : e.next, RestartReport.UNCHECKED + e.getMessage());
     }
   }
 
@@ -122,8 +122,9 @@ public final class RestartCheck {
       if (Objects.equals(next, peerFiles)) {
         throw e;
       }
-      // A start would use other files, and the configuration's check has accepted those.
-      return Files.refused(RestartReport.UNCHECKED + e.getMessage());
+      // A start would use other files, so those are compared with the peers'.
+      Trust afterRestart = PeerTrust.read(next);
+      return new Files(RestartReport.UNCHECKED + e.getMessage(), afterRestart, afterRestart);
     }
   }
 

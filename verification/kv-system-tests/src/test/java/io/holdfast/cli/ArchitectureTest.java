@@ -69,6 +69,7 @@ class ArchitectureTest {
                   "net.http",
                   "net.protocol",
                   "net.remote",
+                  "node",
                   "schedule"));
 
   @ArchTest

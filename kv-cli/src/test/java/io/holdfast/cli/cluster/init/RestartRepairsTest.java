@@ -9,9 +9,11 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +67,22 @@ class RestartRepairsTest {
         healthy.assertUnharmed(
             cluster.admin(0, first, "status"), Kind.NODE_FILES_REFUSED, Kind.NODE_LINK_BROKEN);
       }
+    }
+  }
+
+  @Test
+  void shouldCompareNewFilesWithThePeersIfTheOldOnesAreGone(@TempDir Path other) throws Exception {
+    var cluster = GeneratedCluster.write(directory, 2, Duration.ZERO);
+    var foreign =
+        GeneratedCluster.write(other, 2, Duration.ZERO).config("n2").settings().cluster().tls();
+    try (var first = cluster.startMember("n1");
+        var second = cluster.startMember("n2")) {
+      awaitCluster(first);
+      second.checkFilesWith(() -> Optional.of(foreign));
+      Files.delete(directory.resolve("n2/node.key"));
+
+      String printed = cluster.admin(1, first, CHECK);
+      assertTrue(printed.contains("node n2 cannot connect to n1"), printed);
     }
   }
 

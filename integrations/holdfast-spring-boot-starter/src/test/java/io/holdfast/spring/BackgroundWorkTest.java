@@ -12,6 +12,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.LeadershipEvent.Granted;
 import io.holdfast.spring.internal.method.ApplicationLeader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,6 +153,11 @@ class BackgroundWorkTest {
   public interface Source<T> {}
 
   public static class Supplying implements Source<Locale> {}
+
+  public static class SupplyingListener {
+    @EventListener
+    public void on(Supplying event) {}
+  }
 
   static class WithLibraryBean {
     static Object bean;
@@ -314,27 +320,37 @@ class BackgroundWorkTest {
     }
   }
 
-  @Test
-  void shouldStartWithABeanWhoseTypeArgumentIsMissing() throws Exception {
+  @ParameterizedTest
+  @ValueSource(classes = {Supplying.class, SupplyingListener.class})
+  void shouldStartWithABeanOrEventWhoseTypeArgumentIsMissing(Class<?> bean) throws Exception {
     // As with an optional library that is absent.
-    String file = Supplying.class.getName().replace('.', '/') + ".class";
-    byte[] bytes;
-    try (var in = getClass().getClassLoader().getResourceAsStream(file)) {
-      bytes =
-          new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
-              .replace("java/util/Locale", "java/util/Absent")
-              .getBytes(StandardCharsets.ISO_8859_1);
-    }
-    Class<?> type =
+    var loader =
         new ClassLoader(getClass().getClassLoader()) {
-          Class<?> define() {
-            return defineClass(null, bytes, 0, bytes.length);
+          Class<?> define(Class<?> original) throws IOException {
+            String file = original.getName().replace('.', '/') + ".class";
+            try (var in = getResourceAsStream(file)) {
+              byte[] bytes =
+                  new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
+                      .replace("java/util/Locale", "java/util/Absent")
+                      .getBytes(StandardCharsets.ISO_8859_1);
+              return defineClass(null, bytes, 0, bytes.length);
+            }
           }
-        }.define();
+        };
+    Class<?> supplying = loader.define(Supplying.class);
+    Class<?> type = bean == Supplying.class ? supplying : loader.define(bean);
     WithLibraryBean.bean = type.getConstructor().newInstance();
 
     try (var context = Applications.start(WithLibraryBean.class, Applications.MEMORY)) {
       assertTrue(context.isRunning());
+    }
+  }
+
+  @Test
+  void shouldOnlyWarnOfAListenerInterfaceWithoutAnElection() {
+    try (var log = new CapturedLog()) {
+      Applications.start(Listener.class, Applications.MEMORY, "spring.application.name=").close();
+      assertEquals(1, log.count("gets no events"));
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -464,6 +465,23 @@ class LiveSettingsTest {
     var context = start(Mailing.class);
     try (context) {
       awaitRefusal();
+    }
+  }
+
+  @Test
+  void shouldNotRestoreALevelThatTheApplicationHasSinceReset() throws Exception {
+    Logger logger = Logger.getLogger("shop.temporary");
+    var context = start(Mailing.class);
+    try (context) {
+      for (Level own : Arrays.asList(Level.FINEST, null)) {
+        logger.setLevel(own);
+        writer.edit().put("logging.level.shop.temporary", "error").commit();
+        Applications.await("the change", () -> Level.SEVERE.equals(logger.getLevel()));
+        writer.edit().delete("logging.level.shop.temporary").commit();
+        Applications.await("the deletion", () -> !Level.SEVERE.equals(logger.getLevel()));
+
+        assertEquals(own, logger.getLevel());
+      }
     }
   }
 

@@ -71,12 +71,13 @@ final class CheckedImport {
     var problems = check.problems(imported, values);
     Optional<Map<String, Object>> substitute =
         problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet());
-    // Without a substitute, Spring reports the failure itself.
-    apply(substitute.orElse(values));
     if (substitute.isPresent()) {
       incomplete = saved == null || !saved.read().equals(substitute);
+      applied = incomplete ? Map.of() : substitute.get();
       report(problems, view.revision());
     }
+    // Without a substitute, Spring reports the failure itself.
+    apply(substitute.orElse(values));
     if (problems.isEmpty() && saved != null && view.state() != ConfigView.State.LOADING) {
       saved.write(values);
     }
@@ -120,7 +121,7 @@ final class CheckedImport {
     if (!problems.isEmpty()) {
       return;
     }
-    Map<String, String> levelsBefore = logLevels.properties();
+    Map<String, String> levelsBefore = logLevels.beforeChange();
     unapplied.beforeChange(applied.keySet());
     unapplied.beforeChange(values.keySet());
     Set<String> changed = apply(values);
@@ -171,7 +172,8 @@ final class CheckedImport {
           // A rollout is judged by the names of the rejections, so name its other keys too.
           for (String key : check.placeholders(imported, seen, target)) {
             if (!target.reads(key)
-                && (incomplete || !Objects.equals(seen.get(key), applied.get(key)))) {
+                && ((incomplete && !seen.containsKey(key))
+                    || !Objects.equals(seen.get(key), applied.get(key)))) {
               rejections.putIfAbsent(key, rejection);
             }
           }

@@ -42,12 +42,22 @@ final class LogLevels {
   /** The loggers whose original level a property replaced before it could be read. */
   private final Set<String> overwritten = new HashSet<>();
 
+  /** The loggers that have their original level again, which the application may now change. */
+  private final Set<String> restored = new HashSet<>();
+
   LogLevels(ApplicationContext context) {
     this.context = context;
   }
 
+  /** Begins a change of several keys, and returns the {@link #properties} before it. */
+  Map<String, String> beforeChange() {
+    original.keySet().removeAll(restored);
+    restored.clear();
+    return properties();
+  }
+
   /** Returns the levels in the environment by logger, as Spring Boot applies them at start-up. */
-  Map<String, String> properties() {
+  private Map<String, String> properties() {
     var levels = new HashMap<String, String>();
     try {
       Binder.get(context.getEnvironment())
@@ -83,6 +93,7 @@ final class LogLevels {
         guessed |= next == null && overwritten.contains(logger);
         LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
         system.setLogLevel(logger, next == null ? otherwise : next);
+        var unused = next == null ? restored.add(logger) : restored.remove(logger);
       }
     } catch (IllegalArgumentException e) {
       log.warn(

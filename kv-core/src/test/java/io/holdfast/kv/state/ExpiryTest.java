@@ -138,6 +138,39 @@ class ExpiryTest {
   }
 
   @Test
+  void shouldExpireTheOlderEntryFirstWhenABucketTtlAndAKeyTtlEndTogether() {
+    var bench =
+        StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(SECOND.plus(SECOND)));
+    bench.put("older", "v");
+    put(bench.at(SECOND), "newer", SECOND);
+
+    assertEquals(1, bench.tick(SECOND.plus(SECOND), 1));
+
+    assertNull(bench.view().latest("older"));
+    assertEquals(2, bench.latest("newer").revision());
+  }
+
+  @Test
+  void shouldKeepEveryDeadlineWhileAnotherKeyIsRenewedThousandsOfTimes() {
+    var bench = StateFixture.plain();
+    int keys = 31;
+    for (int i = 0; i < 2500; i++) {
+      put(bench, "renewed", SECOND.multipliedBy(1 + i % 50));
+      if (i % 30 == 0 && i / 30 < keys) {
+        // Each of 1 to 31 seconds once, out of order.
+        int seconds = 1 + (i / 30 * 12) % keys;
+        put(bench, "k" + seconds, SECOND.multipliedBy(seconds));
+      }
+    }
+
+    for (int seconds = 1; seconds <= keys; seconds++) {
+      assertEquals(1, bench.tick(SECOND.multipliedBy(seconds)));
+      assertNull(bench.view().latest("k" + seconds));
+    }
+    assertEquals(1, bench.tick(SECOND.multipliedBy(50)));
+  }
+
+  @Test
   void shouldSpreadAMassExpiryOverSeveralTicks() {
     var bench = StateFixture.plain();
     int keys = StateMachine.EXPIRED_PER_TICK + 10;

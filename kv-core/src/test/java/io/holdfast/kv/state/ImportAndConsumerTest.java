@@ -62,6 +62,18 @@ class ImportAndConsumerTest {
   }
 
   @Test
+  void shouldRejectAnImportThatBreaksALimitOfTheBucket() {
+    var small = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).maxValueBytes(4));
+    var item = new Command.Import.Item(1, 0, Operation.Put.of("k", Bytes.utf8("too long")));
+
+    Outcome outcome =
+        small.apply(new Command.Import(StateFixture.BUCKET, false, 0, 1, List.of(item)));
+
+    StateFixture.assertRefused(Refusal.Code.VALUE_TOO_LARGE, outcome);
+    assertEquals(1, small.put("k", "v"));
+  }
+
+  @Test
   void shouldKeepTheHighestConsumerPositionInASnapshot() throws IOException {
     set("c", Action.CREATE, CONSUMER);
     set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 5, 9));

@@ -142,6 +142,31 @@ class LeaseTest {
   }
 
   @Test
+  void shouldRemoveAnOlderValueThatReappearsAfterItsLeaseHasEnded() {
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
+    bench.putOwned("lock", bench.lease("l.x", TTL));
+    bench.written(Operation.Put.of("lock", Bytes.EMPTY).withTtl(Ttl.of(TTL)));
+    bench.delete("l.x");
+
+    bench.tick(TTL);
+
+    assertEnded("lock", 5);
+  }
+
+  @Test
+  void shouldRemoveTheRemainingKeysOfALeaseAfterOneWasDeleted() {
+    LeaseRef lease = bench.lease("l.x", TTL);
+    bench.putOwned("first", lease);
+    bench.putOwned("second", lease);
+    bench.delete("first");
+
+    bench.tick(TTL);
+
+    assertEquals(4, bench.latest("first").revision());
+    assertEnded("second", 5);
+  }
+
+  @Test
   void shouldKeepAKeyThatMovedToAnotherLease() {
     LeaseRef first = bench.lease("l.x", TTL);
     LeaseRef second = bench.lease("l.y", Duration.ofSeconds(20));

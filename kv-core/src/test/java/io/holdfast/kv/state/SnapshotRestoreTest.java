@@ -147,6 +147,34 @@ class SnapshotRestoreTest {
   }
 
   @Test
+  void shouldKeepALongerLockDelayWhenThatOfAnotherBucketEnds() throws IOException {
+    lease("granted", DAY, Purpose.LEASE);
+    state.apply(new Command.CreateBucket(BucketConfig.of("brief")));
+    var headers = Purpose.LEASE.addTo(Headers.of("Lease-Renewal", "0"));
+    var brief = WriteOptions.DEFAULT.ttl(TTL).headers(headers);
+    state.apply(Command.Write.of("brief", brief.put("granted", Bytes.EMPTY)));
+    restore();
+    assertDelayed("brief");
+
+    state.tick(TTL);
+
+    assertAccepted("brief");
+    assertDelayed(StateFixture.BUCKET);
+  }
+
+  @Test
+  void shouldRoundUpTheRestOfTheLockDelayInARejection() throws IOException {
+    session("old");
+    restore();
+
+    state.at(TTL.minusNanos(2_500_000));
+
+    assertEquals(
+        new Refusal(Refusal.Code.RESTORING, "key", -1, 3, 0),
+        StateFixture.refusal(own("locks", "key", Headers.NONE)));
+  }
+
+  @Test
   void shouldPreserveTheLockDelayWhenABucketIsRecreated() throws IOException {
     lease("granted", DAY, Purpose.LEASE);
     restore();

@@ -2,6 +2,8 @@ package io.holdfast.raft.engine.internal.jraft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
@@ -10,6 +12,7 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.raft.internal.read.ReadBarrier;
 import io.holdfast.raft.storage.StorageScope;
 import io.holdfast.raft.storage.VoteFile;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,6 +51,8 @@ class ReadIndexGuardTest {
   /** For each time that the node's lock was taken, whether the thread held the monitor. */
   private final List<Boolean> lockedUnderMonitor = new CopyOnWriteArrayList<>();
 
+  private volatile State state = State.STATE_LEADER;
+  private volatile List<PeerId> voters = List.of(SELF);
   private VoteFile vote;
   private ReadIndexGuard guard;
 
@@ -87,6 +94,64 @@ class ReadIndexGuardTest {
     assertEquals(List.of(false), lockedUnderMonitor);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"STATE_LEADER", "STATE_FOLLOWER"})
+  void shouldConfirmAReadWithinOneTerm(State role) throws Exception {
+    state = role;
+    vote.write(new VoteFile.Vote(3, ""));
+    var read = read();
+
+    rounds.take().run(Status.OK());
+
+    read.get();
+  }
+
+  @Tag("G1")
+  @ParameterizedTest
+  @EnumSource(names = {"STATE_LEADER", "STATE_FOLLOWER"})
+  void shouldFailAReadIfTheTermChangesDuringItsRound(State role) throws Exception {
+    state = role;
+    var read = read();
+    ReadIndexClosure round = rounds.take();
+
+    vote.write(new VoteFile.Vote(1, ""));
+    round.run(Status.OK());
+
+    assertUnavailable(read);
+  }
+
+  @Tag("G1")
+  @Test
+  void shouldFailAReadAtALeaderThatIsNoLongerAVoter() throws Exception {
+    voters = List.of(new PeerId("node-2", 1));
+    var read = read();
+
+    rounds.take().run(Status.OK());
+
+    assertUnavailable(read);
+  }
+
+  @Tag("G1")
+  @ParameterizedTest
+  @EnumSource(names = {"STATE_LEADER", "STATE_FOLLOWER"})
+  void shouldFailAReadThatNoMajorityConfirms(State role) throws Exception {
+    state = role;
+    var read = read();
+
+    rounds.take().run(new Status(RaftError.EPERM, "no quorum"));
+
+    assertUnavailable(read);
+  }
+
+  private CompletableFuture<Void> read() {
+    return new ReadBarrier(() -> false, guard::confirm).await();
+  }
+
+  private static void assertUnavailable(CompletableFuture<Void> read) {
+    var failure = assertThrows(ExecutionException.class, read::get);
+    assertInstanceOf(UnavailableException.class, failure.getCause());
+  }
+
   private Node leader() {
     return (Node)
         Proxy.newProxyInstance(
@@ -94,12 +159,12 @@ class ReadIndexGuardTest {
             new Class<?>[] {Node.class},
             (node, method, arguments) ->
                 switch (method.getName()) {
-                  case "getNodeState" -> State.STATE_LEADER;
+                  case "getNodeState" -> state;
                   case "getGroupId" -> "read-index-guard-test";
                   case "getNodeId" -> new NodeId("read-index-guard-test", SELF);
                   case "listPeers" -> {
                     lockedUnderMonitor.add(Thread.holdsLock(monitor));
-                    yield List.of(SELF);
+                    yield voters;
                   }
                   case "readIndex" -> rounds.add((ReadIndexClosure) arguments[2]);
                   default -> throw new AssertionError(method);

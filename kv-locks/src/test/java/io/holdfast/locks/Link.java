@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
@@ -10,6 +11,8 @@ import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.time.Scheduler;
 import java.lang.reflect.InvocationTargetException;
@@ -18,7 +21,10 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +44,31 @@ public final class Link {
     LOSE_REQUEST,
     /** It arrives, and its answer never does. */
     LOSE_ANSWER
+  }
+
+  /** A request on its way to the store. The test decides what becomes of it. */
+  record Request(
+      Object firstArgument,
+      ThrowingSupplier<CompletionStage<?>> call,
+      CompletableFuture<Object> reply) {
+    /** Lets the request arrive, and answers it unless it has failed. */
+    void deliver() {
+      assertDoesNotThrow(call)
+          .whenComplete(
+              (value, error) -> {
+                if (error == null) {
+                  reply.complete(value);
+                } else {
+                  reply.completeExceptionally(error);
+                }
+              });
+    }
+
+    /** Fails the request for its caller. It can still be delivered. */
+    Request timeOut() {
+      reply.completeExceptionally(new IndeterminateException("no answer in time"));
+      return this;
+    }
   }
 
   private record Planned(Predicate<Transaction> which, Fault fault) {}
@@ -60,6 +91,11 @@ public final class Link {
   private Duration serviceTime = Duration.ZERO;
   private int inFlight;
   private int maxInFlight;
+  private final Map<String, Queue<Request>> stalled = new HashMap<>();
+  private final Map<String, Queue<Throwable>> failures = new HashMap<>();
+  private final Map<Watch, WatchListener> openWatches = new LinkedHashMap<>();
+  private boolean losingEvents;
+  private @Nullable Capabilities capabilities;
 
   Link(KeyValueStore store, Scheduler time) {
     this.store = store;
@@ -104,6 +140,50 @@ public final class Link {
   /** Lets what comes from now on through again. */
   void heal() {
     cut = false;
+  }
+
+  /** From now on no event arrives, and all else goes through. */
+  void loseEvents() {
+    losingEvents = true;
+  }
+
+  /** Keeps all calls of a bucket's method in the returned queue, until {@link #unstall}. */
+  Queue<Request> stall(String method) {
+    return stalled.computeIfAbsent(method, unused -> new ArrayDeque<>());
+  }
+
+  /** Lets later calls of the method through again. */
+  void unstall(String method) {
+    stalled.remove(method);
+  }
+
+  /** Fails one more call of a bucket's method before it arrives. */
+  void failNext(String method, Throwable error) {
+    failures.computeIfAbsent(method, unused -> new ArrayDeque<>()).add(error);
+  }
+
+  /** Makes the store claim to have neither owned keys nor transactions, as plain NATS. */
+  void plain() {
+    var real = store.capabilities();
+    capabilities =
+        new Capabilities(
+            "plain", false, false, real.perKeyTtl(), real.durability(), real.recommendedReplicas());
+  }
+
+  /** Ends the open watches with an error. */
+  void breakWatches() {
+    var broken = new LinkedHashMap<>(openWatches);
+    openWatches.clear();
+    broken.forEach(
+        (watch, listener) -> {
+          watch.close();
+          listener.onClosed(new UnavailableException("the watch broke"));
+        });
+  }
+
+  /** Returns how many watches the client has not closed. */
+  int openWatches() {
+    return openWatches.size();
   }
 
   /** Accepts what writes a value to a key that has {@code part} in it. */
@@ -171,7 +251,7 @@ public final class Link {
 
   private @Nullable Object deliver(WatchListener listener, Method event, Object[] parts)
       throws Throwable {
-    if (cut) {
+    if (cut || losingEvents) {
       return null;
     }
     if (parts.length > 0 && parts[0] instanceof Entry entry) {
@@ -187,6 +267,9 @@ public final class Link {
   }
 
   private @Nullable Object callStore(Method method, Object[] arguments) throws Throwable {
+    if (capabilities != null && method.getName().equals("capabilities")) {
+      return capabilities;
+    }
     Object answer = forward(store, method, arguments);
     boolean opens =
         List.of("bucketAsync", "createBucketAsync", "openOrCreateBucketAsync")
@@ -206,7 +289,16 @@ public final class Link {
       watches++;
       var listener = (WatchListener) arguments[1];
       var filtered = proxy(WatchListener.class, (event, parts) -> deliver(listener, event, parts));
-      return forward(bucket, method, new Object[] {arguments[0], filtered});
+      var watch = (Watch) forward(bucket, method, new Object[] {arguments[0], filtered});
+      openWatches.put(watch, listener);
+      return proxy(
+          Watch.class,
+          (call, parts) -> {
+            if (call.getName().equals("close")) {
+              openWatches.remove(watch);
+            }
+            return forward(watch, call, parts);
+          });
     }
     if (method.getName().equals("direct")) {
       return wrap((Bucket) Objects.requireNonNull(forward(bucket, method, arguments)));
@@ -218,6 +310,21 @@ public final class Link {
       writes.add(method.getName());
     } else {
       reads.add(method.getName());
+    }
+    return request(bucket, method, arguments);
+  }
+
+  private CompletionStage<?> request(Bucket bucket, Method method, Object[] arguments)
+      throws Throwable {
+    var failing = failures.get(method.getName());
+    if (failing != null && !failing.isEmpty()) {
+      return CompletableFuture.failedStage(failing.remove());
+    }
+    var waiting = stalled.get(method.getName());
+    if (waiting != null) {
+      var reply = new CompletableFuture<Object>();
+      waiting.add(new Request(arguments[0], () -> sent(bucket, method, arguments), reply));
+      return reply;
     }
     return oneWay.isZero() ? answer(bucket, method, arguments) : delayed(bucket, method, arguments);
   }

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
@@ -8,8 +9,10 @@ import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -79,6 +82,16 @@ public final class LockWorld {
     assertTrue(
         time.runUntil(future::isDone, BOUND), "not done within " + BOUND + " of virtual time");
     return future.join();
+  }
+
+  /** Runs until {@code stage} has failed; its error. */
+  Throwable failure(CompletionStage<?> stage) {
+    return assertThrows(CompletionException.class, () -> get(stage)).getCause();
+  }
+
+  /** Returns the live keys of the lock bucket that match {@code filter}. */
+  List<String> keys(String filter) {
+    return get(bucket().keysAsync(filter)).items();
   }
 
   public Bucket bucket() {

@@ -6,6 +6,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
+  private static final int SIGTERM = 15;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final Set<String> LAUNCHER_VARIABLES =
@@ -45,6 +48,10 @@ public final class ChildProcess {
   /** When the first call of {@link #stop} sent its signal. */
   private @Nullable Long stoppedNanos;
 
+  /** The processes that {@link #stop} has signalled, and the highest ID that is not cleanup. */
+  private final Set<ProcessHandle> stopped = new LinkedHashSet<>();
+
+  private long newestWorker;
   private boolean killAnnounced;
 
   private ChildProcess(Process process, String mark) {
@@ -94,6 +101,7 @@ public final class ChildProcess {
         kill();
         return;
       }
+      signalLateWorkers();
       TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
     }
   }
@@ -104,22 +112,43 @@ public final class ChildProcess {
 
   private synchronized long signalOnce() {
     if (stoppedNanos == null) {
-      Set<ProcessHandle> listed = processTree();
-      long newest = newestPid();
-      for (ProcessHandle each : listed) {
+      stopped.addAll(processTree());
+      // Without a handler there is no cleanup, so every later process is a worker.
+      newestWorker =
+          stopped.stream().anyMatch(ChildProcess::handlesSigterm) ? newestPid() : Long.MAX_VALUE;
+      for (ProcessHandle each : stopped) {
         each.destroy();
       }
       stoppedNanos = System.nanoTime();
-      // What started between the listing and the signal is not cleanup.
-      for (ProcessHandle each : processTree()) {
-        if (each.pid() <= newest && !listed.contains(each)) {
-          List<ProcessHandle> descendants = each.descendants().toList();
-          each.destroy();
-          descendants.forEach(ProcessHandle::destroy);
-        }
+      signalLateWorkers();
+      if (newestWorker != Long.MAX_VALUE) {
+        newestWorker = 0; // Process IDs wrap around, so they are compared only once.
       }
     }
     return stoppedNanos;
+  }
+
+  /** Signals what started between the listing and the signal, which is not cleanup. */
+  private synchronized void signalLateWorkers() {
+    for (ProcessHandle each : processTree()) {
+      if (each.pid() <= newestWorker && !stopped.contains(each)) {
+        List<ProcessHandle> tree = Stream.concat(Stream.of(each), each.descendants()).toList();
+        tree.stream().filter(stopped::add).forEach(ProcessHandle::destroy);
+      }
+    }
+  }
+
+  /** Returns true if the process catches or blocks the signal, or if that is unknown. */
+  private static boolean handlesSigterm(ProcessHandle handle) {
+    try {
+      return Files.readAllLines(
+              PROCESSES.resolve(handle.pid() + "/status"), StandardCharsets.ISO_8859_1)
+          .stream()
+          .filter(line -> line.matches("Sig(Cgt|Blk):.*"))
+          .anyMatch(line -> new BigInteger(line.substring(7).strip(), 16).testBit(SIGTERM - 1));
+    } catch (IOException goneOrNoProc) {
+      return handle.isAlive();
+    }
   }
 
   /** Returns the ID that Linux gave to a process last, or 0 if that is unknown. */

@@ -39,7 +39,7 @@ public final class ShutdownHook implements AutoCloseable {
       throws InterruptedException {
     int status = child.waitFor();
     // A signal to the whole process group can end the command before this JVM has reacted to it.
-    if (child.hasProcesses()) {
+    if (!gate.isClosed() && child.hasProcesses()) {
       TimeUnit.MILLISECONDS.sleep(SIGNAL_MILLIS);
     }
     if (gate.isClosed()) {

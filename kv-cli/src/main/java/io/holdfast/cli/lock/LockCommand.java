@@ -19,6 +19,7 @@ import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LeaseStatus;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.LossReason;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
@@ -221,7 +222,10 @@ public final class LockCommand implements Callable<Integer> {
     int status = ShutdownHook.waitFor(child, gate, lease.stopTimeout());
     // The release also reveals a loss that happened while this process was paused.
     ReleaseOutcome outcome = held.release();
-    if (outcome != ReleaseOutcome.LOST) {
+    // The shutdown hook closes the client only after the command has ended.
+    if (outcome != ReleaseOutcome.LOST
+        || (held.state() instanceof HoldState.Lost lost
+            && lost.reason() instanceof LossReason.Closed)) {
       return status;
     }
     child.terminate(grace);

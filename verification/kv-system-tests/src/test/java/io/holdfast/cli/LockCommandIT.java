@@ -304,7 +304,7 @@ class LockCommandIT {
     signal("TERM", stopped);
 
     stopped.waitFor();
-    assertFalse(errors(stopped).contains("SIGKILL"), errors(stopped));
+    assertFalse(errors(stopped).matches("(?s).*(SIGKILL|was lost).*"), errors(stopped));
   }
 
   /** Runs a script without a locale, with the launcher as {@code $0}. */

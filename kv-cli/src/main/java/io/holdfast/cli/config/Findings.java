@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Collects the errors and warnings of a configuration, so that one run reports them all. */
 final class Findings {
@@ -15,10 +16,11 @@ final class Findings {
   private final Set<String> ignored = new LinkedHashSet<>();
 
   void error(InvalidArgumentException error) {
-    String message = String.valueOf(error.getMessage());
-    if (!message.contains(ServerConfig.UNSET)) {
-      errors.add(message);
-    }
+    errors.add(String.valueOf(error.getMessage()));
+  }
+
+  void discard(Predicate<String> error) {
+    errors.removeIf(error);
   }
 
   void ignored(String key) {

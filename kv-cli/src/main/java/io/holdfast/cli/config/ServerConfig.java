@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -100,9 +101,6 @@ public record ServerConfig(
     }
   }
 
-  /** Begins a value that stands in for an unset variable. If it is invalid, it counts as absent. */
-  public static final String UNSET = "$unset.";
-
   /**
    * Parses a configuration file.
    *
@@ -114,7 +112,14 @@ public record ServerConfig(
   }
 
   /** Parses a configuration file, resolving variables with {@code environment}. */
-  public static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
+  static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
+      throws IOException {
+    return read(file, environment, error -> false);
+  }
+
+  /** Leaves out the settings whose error is {@code ignored}, so no server may use the result. */
+  public static ServerConfig read(
+      Path file, UnaryOperator<@Nullable String> environment, Predicate<String> ignored)
       throws IOException {
     var findings = new Findings();
     var files = new ArrayList<Path>();
@@ -126,6 +131,7 @@ public record ServerConfig(
         fields.attempt(() -> UserKeys.of(fields, tls.mapped(), clear), AccessRules.OPEN);
     NatsKeys.skipSystemAccount(fields);
     fields.rejectUnknownKeys();
+    findings.discard(ignored);
     findings.throwErrors();
     var warnings = new ArrayList<>(warnings(clear));
     warnings.addAll(findings.warnings());

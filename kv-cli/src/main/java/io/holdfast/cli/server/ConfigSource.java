@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +30,16 @@ record ConfigSource(@Nullable Path file, TlsFlags tls, ClusterFlags cluster) {
    * @throws InvalidArgumentException if it is invalid
    */
   ServerConfig read() {
-    return read(System::getenv);
+    return read(System::getenv, error -> false);
   }
 
-  /** Parses the file, resolving variables with {@code environment}. */
-  ServerConfig read(UnaryOperator<@Nullable String> environment) {
+  /** See {@link ServerConfig#read(Path, UnaryOperator, Predicate)}. */
+  ServerConfig read(UnaryOperator<@Nullable String> environment, Predicate<String> ignored) {
     if (file == null) {
       return ServerConfig.NONE;
     }
     try {
-      return ServerConfig.read(file, environment);
+      return ServerConfig.read(file, environment, ignored);
     } catch (IOException e) {
       throw new UnreadableException(file, e);
     }

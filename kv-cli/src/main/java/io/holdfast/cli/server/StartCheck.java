@@ -5,15 +5,23 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.tls.PemFiles;
 import io.holdfast.node.internal.RestartCheck.IncompleteException;
 import io.holdfast.raft.PeerTls;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a running server's files on disk, as {@code server --check} does. Thread-safe. */
 final class StartCheck implements Supplier<Optional<PeerTls>> {
+  /** Begins the value that stands in for an unset variable, and so marks the errors it causes. */
+  private static final String UNSET = "$unset.";
+
+  /** An error of a key such as {@code 'cluster.nodes'} can drop its whole section. */
+  private static final Pattern IN_SECTION = Pattern.compile(":\\d+: '[^']*[.\\[]");
+
   private final ConfigSource setup;
   private final Consumer<ServerConfig> validation;
   private final ConfigReloader reloader;
@@ -58,12 +66,20 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
   /** Reads on after an unset variable, which the next start may have, to find any other error. */
   private void validate() {
     var unset = new TreeSet<String>();
+    var ignored = new ArrayList<String>();
     ServerConfig changed = config;
+    boolean whole = false;
     try {
-      changed = setup.read(name -> valueOf(name, unset));
-      validation.accept(changed);
+      changed =
+          setup.read(
+              name -> valueOf(name, unset),
+              error -> !unset.isEmpty() && isUnknown(error) && ignored.add(error));
+      whole = ignored.stream().noneMatch(IN_SECTION.asPredicate());
+      if (whole) {
+        validation.accept(changed);
+      }
     } catch (InvalidArgumentException | ConfigSource.UnreadableException e) {
-      if (!isUnknown(e.getMessage())) {
+      if (unset.isEmpty() || !isUnknown(e.getMessage())) {
         throw e;
       }
     }
@@ -75,17 +91,17 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
     setup.files(changed).stream()
         .filter(file -> !isUnknown(file))
         .forEach(file -> PemFiles.require("certificate or key", file));
-    if (config.access().requireLogin() && !changed.access().requireLogin()) {
+    if (whole && config.access().requireLogin() && !changed.access().requireLogin()) {
       throw new InvalidArgumentException(ConfigReloader.NO_USERS);
     }
     throw new IncompleteException(
         "the running process lacks the environment variables %s: set them for the next start"
             .formatted(unset),
-        isUnknown(peerFiles(changed)) ? null : peerFiles(changed));
+        peerFiles(whole && !isUnknown(peerFiles(changed)) ? changed : config));
   }
 
   private static boolean isUnknown(@Nullable Object value) {
-    return String.valueOf(value).contains(ServerConfig.UNSET);
+    return String.valueOf(value).contains(UNSET);
   }
 
   private static String valueOf(String variable, Set<String> unset) {
@@ -94,7 +110,7 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
       return value;
     }
     unset.add(variable);
-    return ServerConfig.UNSET + variable;
+    return UNSET + variable;
   }
 
   private @Nullable PeerTls peerFiles(ServerConfig of) {

@@ -110,6 +110,24 @@ class StartCheckTest {
   }
 
   @Test
+  void shouldNotTakeUsersWithAnUnsetRightForLost() throws Exception {
+    cluster.write(
+        "n1/users.conf",
+        "authorization { users: [ { user: a, password: b, buckets { x: $HOLDFAST_TEST_UNSET } } ] }");
+    edit(text -> text);
+
+    assertTrue(cluster.admin(0, node, CHECK).contains("HOLDFAST_TEST_UNSET"));
+  }
+
+  @Test
+  void shouldRefuseALiteralThatLooksLikeAnUnsetVariable() throws Exception {
+    edit(text -> text + "max_connections: \"$unset.X\"\n");
+
+    assertTrue(reloader.failure().contains("max_connections"), reloader::failure);
+    assertTrue(cluster.admin(1, node, CHECK).contains("max_connections"));
+  }
+
+  @Test
   void shouldRefuseLostUsersBesideAnUnsetVariable() throws Exception {
     cluster.write("n1/users.conf", "");
     edit(text -> text + UNSET);

@@ -28,7 +28,9 @@ public final class RestartCheck {
 
     private final transient @Nullable PeerTls next;
 
-    /** {@code next} has the files for peers that a start would use, or is null if unknown. */
+    /**
+     * {@code next} has the files for peers that a start would probably use, or is null for none.
+     */
     public IncompleteException(String reason, @Nullable PeerTls next) {
       super(reason);
       this.next = next;
@@ -108,7 +110,7 @@ public final class RestartCheck {
     try {
       return compare(configuration.get().orElse(null), "");
     } catch (IncompleteException e) {
-      return compare(e.next == null ? peerFiles : e.next, RestartReport.UNCHECKED + e.getMessage());
+      return compare(e.next, RestartReport.UNCHECKED + e.getMessage());
     }
   }
 

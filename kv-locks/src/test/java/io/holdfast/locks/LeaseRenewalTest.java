@@ -112,6 +112,21 @@ class LeaseRenewalTest {
   }
 
   @Test
+  void shouldReportTheLossOfANeverRenewedLeaseAtItsDeadline() {
+    // Between two of the client's periodic checks.
+    world.time.advance(ofMillis(300));
+    var held = alice.acquire("a");
+    Duration start = world.time.elapsed();
+    var times = new ArrayList<Duration>();
+    held.onState(state -> times.add(world.time.elapsed().minus(start)));
+    alice.link.stall(RENEW);
+
+    world.time.advance(TTL);
+
+    assertEquals(List.of(Duration.ZERO, ofSeconds(6), SAFE), times);
+  }
+
+  @Test
   void shouldRenewEverySecondWhileAtRisk() {
     alice.acquire("a");
     var renewals = alice.link.stall(RENEW);

@@ -196,6 +196,36 @@ class WaiterProgressTest {
   }
 
   @Test
+  void shouldSeeAHandOverAtOnceAfterQueueingWithAnUnknownOutcome() {
+    var held = alice.acquire("a");
+    bob.link.plan(Link.puts("lock."), Link.Fault.LOSE_REQUEST);
+    var waiting = bob.queue("a");
+
+    world.get(held.releaseAsync());
+    world.settle();
+
+    assertTrue(waiting.isDone());
+  }
+
+  @Test
+  void shouldQueueOnceWhenARequestArrivesJustBeforeItsRetry() {
+    alice.acquire("a");
+    writesToAsk(bob);
+    var writes = bob.link.stall(COMMIT);
+    var waiting = bob.queue("a");
+    var late = writes.remove().timeOut();
+    assertTrue(world.time.runUntil(() -> !writes.isEmpty(), WATCHING));
+    bob.link.unstall(COMMIT);
+
+    late.deliver();
+    writes.remove().deliver();
+    deleteLock();
+
+    assertGrantedSoon(waiting);
+    assertEquals(List.of(), world.keys("queue.>"));
+  }
+
+  @Test
   void shouldFindAHandOverThatABrokenWatchMissed() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.FencingToken;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FenceGuardTest {
@@ -63,5 +65,17 @@ class FenceGuardTest {
                 }));
 
     assertDoesNotThrow(() -> guard.call(SECOND, () -> "printed"));
+  }
+
+  @Test
+  void shouldAdmitAnotherThreadAfterAGuardedTask() throws Exception {
+    guard.call(FIRST, () -> "first");
+    var next = new FutureTask<>(() -> guard.call(SECOND, () -> "second"));
+    var thread = new Thread(next);
+    thread.setDaemon(true);
+
+    thread.start();
+
+    assertEquals("second", next.get(60, TimeUnit.SECONDS));
   }
 }

@@ -97,4 +97,26 @@ class ReadBarrierTest {
     rounds.get(0).confirmed();
     underWay.join();
   }
+
+  @Test
+  void shouldRejectReadsBeyondTheLimitWhileAQuorumCheckIsPending() {
+    for (int i = 0; i <= ReadBarrier.MAX_WAITING; i++) {
+      assertFalse(fence.await().isDone());
+    }
+
+    assertTrue(fence.await().isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldFailEveryReadWhoseQuorumCheckCannotStart() {
+    var starting =
+        new ReadBarrier(
+            () -> false,
+            round -> {
+              throw new IllegalStateException("not open");
+            });
+
+    assertTrue(starting.await().isCompletedExceptionally());
+    assertTrue(starting.await().isCompletedExceptionally());
+  }
 }

@@ -143,6 +143,13 @@ class ReadIndexGuardTest {
     assertUnavailable(read);
   }
 
+  @Test
+  void shouldFailAReadAtANodeThatIsStopping() {
+    state = State.STATE_SHUTTING;
+
+    assertUnavailable(read());
+  }
+
   private CompletableFuture<Void> read() {
     return new ReadBarrier(() -> false, guard::confirm).await();
   }
@@ -166,7 +173,12 @@ class ReadIndexGuardTest {
                     lockedUnderMonitor.add(Thread.holdsLock(monitor));
                     yield voters;
                   }
-                  case "readIndex" -> rounds.add((ReadIndexClosure) arguments[2]);
+                  case "readIndex" -> {
+                    if (state == State.STATE_SHUTTING) {
+                      throw new IllegalStateException("Node is shutting down");
+                    }
+                    yield rounds.add((ReadIndexClosure) arguments[2]);
+                  }
                   default -> throw new AssertionError(method);
                 });
   }

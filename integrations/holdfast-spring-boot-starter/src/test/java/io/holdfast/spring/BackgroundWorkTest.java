@@ -32,12 +32,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.core.ResolvableType;
 import org.springframework.samples.SampleRelay;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -153,6 +156,16 @@ class BackgroundWorkTest {
   public interface Source<T> {}
 
   public static class Supplying implements Source<Locale> {}
+
+  public static class AnyListener implements GenericApplicationListener, Source<Locale> {
+    @Override
+    public boolean supportsEventType(ResolvableType type) {
+      return true;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {}
+  }
 
   public static class SupplyingListener {
     @EventListener
@@ -321,7 +334,7 @@ class BackgroundWorkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Supplying.class, SupplyingListener.class})
+  @ValueSource(classes = {Supplying.class, SupplyingListener.class, AnyListener.class})
   void shouldStartWithABeanOrEventWhoseTypeArgumentIsMissing(Class<?> bean) throws Exception {
     // As with an optional library that is absent.
     var loader =

@@ -485,6 +485,24 @@ class LiveSettingsTest {
     }
   }
 
+  @Test
+  void shouldRestoreALevelAfterAMistypedOne() throws Exception {
+    Logger logger = Logger.getLogger("shop.mistyped");
+    try (var context = start(Mailing.class)) {
+      var changes = new Semaphore(0);
+      context.addApplicationListener(ApplicationListener.forPayload(event -> changes.release()));
+      logger.setLevel(Level.WARNING);
+      for (String level : List.of("verbose", "debug", " ", "debug")) {
+        writer.edit().put("logging.level.shop.mistyped", level).commit();
+        changes.acquire();
+      }
+      writer.edit().delete("logging.level.shop.mistyped").commit();
+      changes.acquire();
+
+      assertEquals(Level.WARNING, logger.getLevel());
+    }
+  }
+
   private void awaitRefusal() throws Exception {
     var change = Rollout.on(bucket).staged().orElseThrow();
     Eventually.until(

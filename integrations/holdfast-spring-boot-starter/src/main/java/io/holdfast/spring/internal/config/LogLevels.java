@@ -82,18 +82,24 @@ final class LogLevels {
     }
     String name = key.substring(PREFIX.length());
     boolean guessed = false;
+    // Also for an invalid level, which the next change would take for an applied one.
+    loggers(name)
+        .forEach(each -> original.computeIfAbsent(each, first -> read(system, each, before)));
     try {
       LogLevel level = parse(context.getEnvironment().getProperty(key));
       Optional.ofNullable(group(name))
           .ifPresent(group -> group.configureLogLevel(level, (member, its) -> {}));
       Map<String, String> after = properties();
       for (String logger : loggers(name)) {
-        var own = original.computeIfAbsent(logger, first -> read(system, logger, before));
+        var own = original.getOrDefault(logger, Optional.empty());
         LogLevel next = deleted || level == null ? parse(after.get(logger)) : level;
         guessed |= next == null && overwritten.contains(logger);
         LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
         system.setLogLevel(logger, next == null ? otherwise : next);
-        var unused = next == null ? restored.add(logger) : restored.remove(logger);
+        var unused =
+            next == null && !after.containsKey(logger)
+                ? restored.add(logger)
+                : restored.remove(logger);
       }
     } catch (IllegalArgumentException e) {
       log.warn(

@@ -132,19 +132,22 @@ public final class ChildProcess {
   private synchronized void signalLateWorkers() {
     for (ProcessHandle each : processTree()) {
       if (each.pid() <= newestWorker && !stopped.contains(each)) {
-        List<ProcessHandle> tree = Stream.concat(Stream.of(each), each.descendants()).toList();
+        List<ProcessHandle> tree =
+            newestWorker == Long.MAX_VALUE
+                ? List.of(each)
+                : Stream.concat(Stream.of(each), each.descendants()).toList();
         tree.stream().filter(stopped::add).forEach(ProcessHandle::destroy);
       }
     }
   }
 
-  /** Returns true if the process catches or blocks the signal, or if that is unknown. */
+  /** Returns true if the process catches, blocks or ignores the signal, or if that is unknown. */
   private static boolean handlesSigterm(ProcessHandle handle) {
     try {
       return Files.readAllLines(
               PROCESSES.resolve(handle.pid() + "/status"), StandardCharsets.ISO_8859_1)
           .stream()
-          .filter(line -> line.matches("Sig(Cgt|Blk):.*"))
+          .filter(line -> line.matches("Sig(Cgt|Blk|Ign):.*"))
           .anyMatch(line -> new BigInteger(line.substring(7).strip(), 16).testBit(SIGTERM - 1));
     } catch (IOException goneOrNoProc) {
       return handle.isAlive();

@@ -19,8 +19,9 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
   /** Begins the value that stands in for an unset variable, and so marks the errors it causes. */
   private static final String UNSET = "$unset.";
 
-  /** An error of a key such as {@code 'cluster.nodes'} can drop its whole section. */
-  private static final Pattern IN_SECTION = Pattern.compile(":\\d+: '[^']*[.\\[]");
+  /** An error in one of these sections can drop it, so that the rest looks wrong. */
+  private static final Pattern IN_SECTION =
+      Pattern.compile(":\\d+: '(authorization|accounts|tls|cluster[.](nodes|routes|tls))");
 
   private final ConfigSource setup;
   private final Consumer<ServerConfig> validation;

@@ -130,7 +130,10 @@ class StartCheckTest {
   @Test
   void shouldRefuseLostUsersBesideAnUnsetVariable() throws Exception {
     cluster.write("n1/users.conf", "");
-    edit(text -> text + UNSET);
+    edit(
+        text ->
+            UNSET
+                + text.replaceFirst("cluster \\{", "$0 election_timeout: \\$HOLDFAST_TEST_UNSET,"));
 
     assertTrue(cluster.admin(1, node, CHECK).contains("no users"));
   }

@@ -141,13 +141,13 @@ public final class ChildProcess {
     }
   }
 
-  /** Returns true if the process catches, blocks or ignores the signal, or if that is unknown. */
+  /** Returns true if the process catches or blocks the signal, or if that is unknown. */
   private static boolean handlesSigterm(ProcessHandle handle) {
     try {
       return Files.readAllLines(
               PROCESSES.resolve(handle.pid() + "/status"), StandardCharsets.ISO_8859_1)
           .stream()
-          .filter(line -> line.matches("Sig(Cgt|Blk|Ign):.*"))
+          .filter(line -> line.matches("Sig(Cgt|Blk):.*"))
           .anyMatch(line -> new BigInteger(line.substring(7).strip(), 16).testBit(SIGTERM - 1));
     } catch (IOException goneOrNoProc) {
       return handle.isAlive();

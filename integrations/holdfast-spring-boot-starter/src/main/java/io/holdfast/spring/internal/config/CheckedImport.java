@@ -39,9 +39,6 @@ final class CheckedImport {
   /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
   private boolean incomplete;
 
-  /** Whether those keys may include staged values. */
-  private boolean startedInRollout;
-
   private Map<String, Object> applied = Map.of();
   private Map<String, Object> seen = Map.of();
 
@@ -76,7 +73,6 @@ final class CheckedImport {
         problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet());
     if (substitute.isPresent()) {
       incomplete = saved == null || !saved.read().equals(substitute);
-      startedInRollout = view.snapshot().staged() > 0;
       applied = incomplete ? Map.of() : substitute.get();
       report(problems, view.revision());
     }
@@ -176,7 +172,7 @@ final class CheckedImport {
           // A rollout is judged by the names of the rejections, so name its other keys too.
           for (String key : check.placeholders(imported, seen, target)) {
             if (!target.reads(key)
-                && ((incomplete && (startedInRollout || !seen.containsKey(key)))
+                && ((incomplete && !seen.containsKey(key))
                     || !Objects.equals(seen.get(key), applied.get(key)))) {
               rejections.putIfAbsent(key, rejection);
             }

@@ -503,6 +503,21 @@ class LiveSettingsTest {
     }
   }
 
+  @Test
+  void shouldResetAGroupThatHasAMemberWithAMistypedLevel() throws Exception {
+    var loggers = List.of(Logger.getLogger("team.a"), Logger.getLogger("team.b"));
+    var context = start(Mailing.class, "logging.group.both=team.a,team.b");
+    try (context) {
+      writer.edit().put("logging.level.both", "debug").put("logging.level.team.a", "loud").commit();
+      Applications.await("the change", () -> Level.FINE.equals(loggers.get(1).getLevel()));
+
+      writer.edit().delete("logging.level.both").commit();
+
+      Applications.await(
+          "the reset", () -> loggers.stream().allMatch(each -> each.getLevel() == null));
+    }
+  }
+
   private void awaitRefusal() throws Exception {
     var change = Rollout.on(bucket).staged().orElseThrow();
     Eventually.until(

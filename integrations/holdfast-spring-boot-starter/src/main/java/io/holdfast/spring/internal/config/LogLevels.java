@@ -92,7 +92,7 @@ final class LogLevels {
       Map<String, String> after = properties();
       for (String logger : loggers(name)) {
         var own = original.getOrDefault(logger, Optional.empty());
-        LogLevel next = deleted || level == null ? parse(after.get(logger)) : level;
+        LogLevel next = deleted || level == null ? parseOrNull(after.get(logger)) : level;
         guessed |= next == null && overwritten.contains(logger);
         LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
         system.setLogLevel(logger, next == null ? otherwise : next);
@@ -147,6 +147,15 @@ final class LogLevels {
     LoggerGroups groups = context.getBeanProvider(LoggerGroups.class).getIfUnique();
     LoggerGroup group = groups == null ? null : groups.get(name);
     return group != null && group.hasMembers() ? group : null;
+  }
+
+  /** An invalid level of another key was reported when that key changed. */
+  private static @Nullable LogLevel parseOrNull(@Nullable String text) {
+    try {
+      return parse(text);
+    } catch (IllegalArgumentException invalid) {
+      return null;
+    }
   }
 
   /** YAML turns {@code off} into {@code false}. */

@@ -96,10 +96,11 @@ final class LogLevels {
         guessed |= next == null && overwritten.contains(logger);
         LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
         system.setLogLevel(logger, next == null ? otherwise : next);
-        var unused =
-            next == null && !after.containsKey(logger)
-                ? restored.add(logger)
-                : restored.remove(logger);
+        if (next == null && !after.containsKey(logger)) {
+          restored.add(logger);
+        } else {
+          restored.remove(logger);
+        }
       }
     } catch (IllegalArgumentException e) {
       log.warn(

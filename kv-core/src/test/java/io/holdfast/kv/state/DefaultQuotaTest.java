@@ -11,6 +11,8 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.watch.QuotaSource;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("G47")
 class DefaultQuotaTest {
@@ -118,6 +122,55 @@ class DefaultQuotaTest {
     assertEquals(6, state.machine.capture().form());
     assertInstanceOf(Outcome.Written.class, state.apply(acquire));
     assertTrue(fill("locks", "k", Bytes.EMPTY) * (long) StateUsage.ENTRY_BYTES <= QUOTA / 32);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60,true", "61,false"})
+  void shouldExemptMarkersFromTheReserveOnlyIfTheirLimitMarkersAreBrief(
+      int seconds, boolean exempt) {
+    var locks = BucketConfig.builder("locks").limitMarkerTtl(Duration.ofSeconds(seconds));
+    state.apply(new Command.CreateBucket(locks.build()));
+    for (int i = 0; i < QUOTA / 16 / StateUsage.ENTRY_BYTES; i++) {
+      state.apply(Command.Write.of("locks", new Operation.Delete("queue." + i, Headers.NONE, TTL)));
+    }
+
+    assertEquals(exempt, grantsALeaseInAFullStore());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,true", "60,false"})
+  void shouldExemptMessageIdsFromTheReserveOnlyIfTheyAreBrief(int minutes, boolean exempt) {
+    var locks = BucketConfig.builder("locks").duplicateWindow(Duration.ofMinutes(minutes));
+    state.apply(new Command.CreateBucket(locks.build()));
+    List<Operation> put = List.of(Operation.Put.of("k", Bytes.EMPTY));
+    for (int i = 0; i < QUOTA / 16 / StateUsage.ID_BYTES; i++) {
+      var id = new MessageId.Foreign("id" + i);
+      state.apply(new Command.Write("locks", List.of(), put, id, LeaseTime.NEVER));
+    }
+
+    assertEquals(exempt, grantsALeaseInAFullStore());
+  }
+
+  private boolean grantsALeaseInAFullStore() {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    state.apply(new Command.UpgradeReserve());
+    fill(StateFixture.BUCKET, "cache", Bytes.wrap(new byte[1000]));
+    var lease = Operation.Put.of("lease", Bytes.wrap(new byte[2000])).withTtl(TTL);
+    return state.apply(Command.Write.of("locks", lease)) instanceof Outcome.Written;
+  }
+
+  @Test
+  void shouldCountTheOwnerOfANewKeyAgainstTheQuota() {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    LeaseRef lease = state.lease("lease", Duration.ofSeconds(10));
+    state.written(Operation.Put.of("large", LARGE));
+    state.apply(new Command.SetQuota(state.machine.usedBytes() + StateUsage.ENTRY_BYTES + 1));
+    var put = Operation.Put.of("k", Bytes.EMPTY);
+
+    StateFixture.assertRefused(
+        Refusal.Code.QUOTA_EXCEEDED,
+        state.apply(Command.Write.of(StateFixture.BUCKET, put.ownedBy(lease))));
+    state.written(put);
   }
 
   /** A log must replay as it was first applied, and older nodes must reach the same state. */

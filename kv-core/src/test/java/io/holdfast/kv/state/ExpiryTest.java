@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expiry and its markers (guarantee G25; sources: NATS ADR-43 and ADR-48). */
 @Tag("G26")
@@ -197,6 +199,35 @@ class ExpiryTest {
     assertFalse(bench.latest("l.2").isMarker());
     assertEquals(2, bench.tick(SECOND, 2));
     assertEquals(0, bench.tick(SECOND, 2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"overwritten", "purged", "removed"})
+  void shouldFreeTheDeadlinesOfEntriesThatEndEarly(String ending) {
+    int history = ending.equals("overwritten") ? 1 : 5;
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(history));
+    // An earlier deadline keeps the obsolete ones from reaching the head of the queue.
+    put(bench, "first", SECOND);
+    long before = usedHeap();
+
+    for (int i = 0; i < 70_000; i++) {
+      put(bench, "k", SECOND.multipliedBy(2));
+      put(bench, "k", SECOND.multipliedBy(2));
+      if (ending.equals("purged")) {
+        bench.written(new Operation.Purge("k", Headers.NONE, Ttl.of(SECOND.multipliedBy(2))));
+      } else if (ending.equals("removed")) {
+        bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "k", Long.MAX_VALUE, 0));
+      }
+    }
+
+    long growth = usedHeap() - before;
+    assertTrue(growth < 3 << 20, growth + " bytes are retained");
+    assertEquals(1, bench.tick(SECOND));
+  }
+
+  private static long usedHeap() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   private static void put(StateFixture bench, String key, Duration ttl) {

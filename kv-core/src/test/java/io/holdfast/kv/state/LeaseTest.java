@@ -154,6 +154,19 @@ class LeaseTest {
   }
 
   @Test
+  void shouldNotReviveALeaseWhenAnOlderValueOfItsKeyReappears() {
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
+    LeaseRef lease = bench.lease("l.x", TTL.multipliedBy(2));
+    bench.lease("l.x", TTL);
+
+    bench.tick(TTL);
+
+    assertEquals(lease.revision(), bench.latest("l.x").revision());
+    var owned = Operation.Put.of("lock", Bytes.EMPTY).ownedBy(lease);
+    assertRefused(Refusal.Code.LEASE_GONE, bench.write(List.of(), MessageId.NONE, owned));
+  }
+
+  @Test
   void shouldRemoveTheRemainingKeysOfALeaseAfterOneWasDeleted() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("first", lease);

@@ -87,6 +87,41 @@ class LimitsTest {
   }
 
   @Test
+  void shouldKeepEverythingInABucketThatIsExactlyFull() {
+    var bench = StateFixture.with(config().maxBytes(20).flags(DROPPING));
+    bench.put("a", "123456789");
+    bench.put("b", "123456789");
+    assertEquals(2, bench.view().status().entries());
+  }
+
+  @Test
+  void shouldNotEmptyABucketForAValueThatCannotFit() {
+    var bench = StateFixture.with(config().maxBytes(10).flags(DROPPING));
+    bench.put("a", "123456789");
+    assertRefused(Code.BUCKET_FULL, put(bench, "b", "1234567890"));
+    assertNotNull(bench.view().latest("a"));
+  }
+
+  @Test
+  void shouldAcceptAValueOfExactlyTheMaximumSize() {
+    var bench = StateFixture.with(config().maxValueBytes(3));
+    bench.put("a", "123");
+    assertRefused(Code.VALUE_TOO_LARGE, put(bench, "a", "1234"));
+  }
+
+  @Test
+  void shouldMoveAValueInABucketThatIsOverALoweredLimit() {
+    var bench = StateFixture.with(config());
+    bench.put("a", "123456789");
+    bench.put("b", "123456789");
+    bench.apply(new Command.UpdateBucket(config().maxBytes(15).build()));
+
+    bench.written(Operation.Delete.of("a"), Operation.Put.of("c", Bytes.utf8("12345678")));
+
+    assertEquals(20, bench.view().status().bytes());
+  }
+
+  @Test
   void shouldDiscardAKeysHistoryOnAKeyRollupWrite() {
     var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");

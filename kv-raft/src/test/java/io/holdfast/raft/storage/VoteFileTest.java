@@ -131,4 +131,33 @@ class VoteFileTest {
     file.write(new Vote(2, "n1"));
     assertEquals(new Vote(2, "n1"), VoteFile.open(FOLDER, scope).read());
   }
+
+  @Test
+  void shouldStoreEachVoteAlthoughOtherFilesTakeAllFreeSpace() {
+    var file = VoteFile.open(FOLDER, scope);
+    for (int term = 1; term <= 3; term++) {
+      disk.capacity(disk.used());
+      file.write(new Vote(term, ""));
+    }
+    assertEquals(new Vote(3, ""), VoteFile.inspect(FOLDER, scope));
+  }
+
+  @Test
+  void shouldStopVotingOnceAScrubFindsAnOlderCopy() {
+    var file = VoteFile.open(FOLDER, scope);
+    byte[] older = disk.bytes(FILE);
+    file.write(new Vote(1, "n1"));
+    disk.damage(FILE, older);
+
+    assertThrows(DamagedFileException.class, file.scrubbing()::next);
+
+    assertThrows(DamagedFileException.class, () -> file.write(new Vote(2, "n1")));
+  }
+
+  @Test
+  void shouldReportAMissingVoteFileOnlyWhereOneIsRequired() {
+    assertEquals(Vote.NONE, VoteFile.inspect(FOLDER, scope));
+    assertThrows(
+        DamagedFileException.class, () -> VoteFile.inspect(FOLDER, scope.with(Presence.REQUIRED)));
+  }
 }

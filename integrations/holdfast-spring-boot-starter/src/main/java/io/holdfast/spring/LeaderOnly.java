@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
  * {@link CurrentToken} has the epoch of the term.
  *
  * <p>An instance joins the election at start-up if it schedules such a method or listens for a
- * {@link LeadershipEvent}, and otherwise at its first call or subscription. Calls in the next 5
- * seconds wait for the result, unless an {@code EventListener} method takes that event.
+ * {@link LeadershipEvent}, and otherwise at its first call or subscription. The first call waits up
+ * to 5 seconds for a leader, unless an {@code EventListener} method takes that event.
  *
  * <p>On shutdown, leadership passes on after running methods and their transactions have ended. A
  * transaction fails with {@link io.holdfast.locks.LockLostException} instead of committing if the

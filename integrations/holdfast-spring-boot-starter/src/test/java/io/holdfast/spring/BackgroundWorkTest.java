@@ -12,6 +12,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.LeadershipEvent.Granted;
 import io.holdfast.spring.internal.method.ApplicationLeader;
+import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -101,6 +102,13 @@ class BackgroundWorkTest {
 
   @Lazy
   static class NeverCreated extends Nightly {}
+
+  @EnableScheduling
+  static class JoinsAtStartUp extends Chores {
+    @Scheduled(cron = "0 0 3 29 2 *")
+    @LeaderOnly
+    void sweep() {}
+  }
 
   static class Daily extends Scheduling {
     static final Semaphore runs = new Semaphore(0);
@@ -316,6 +324,23 @@ class BackgroundWorkTest {
       assertNull(follower.getBean(Chores.class).emit().block());
       assertNull(later.getBean(Chores.class).emit().block());
       assertEquals(1, log.count("call is skipped"));
+    }
+  }
+
+  @Test
+  void shouldMakeTheFirstCallWaitForALeaderLongAfterJoining() throws Exception {
+    String[] same = {SHARED, "holdfast.leader.election=late", "holdfast.owner=same"};
+    var earlier = Applications.start(Chores.class, same);
+    try (earlier) {
+      assertEquals("ran", earlier.getBean(Chores.class).emit().block());
+      try (var later = Applications.start(JoinsAtStartUp.class, same)) {
+        Eventually.pass(Duration.ofMillis(5100));
+
+        var call = later.getBean(Chores.class).emit().toFuture();
+        earlier.close();
+
+        assertEquals("ran", call.get());
+      }
     }
   }
 

@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,13 @@ public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
   private static final int SIGTERM = 15;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final String TOKEN = "HOLDFAST_FENCING_TOKEN";
+
+  /** In a nested command, its token and then those of the enclosing commands, which it replaced. */
+  private static final String NESTED = "HOLDFAST_NESTED_TOKENS";
+
+  private static final Pattern NESTED_VALUE = Pattern.compile(NESTED + "=([^ \0]+) ([^\0]*)");
 
   private static final Set<String> LAUNCHER_VARIABLES =
       Set.of("HOLDFAST_JVM", "HOLDFAST_SERVER_JVM", "HOLDFAST_TERMINAL");
@@ -70,9 +80,15 @@ public final class ChildProcess {
     UserLocale.restore(builder.environment());
     builder.environment().keySet().removeAll(LAUNCHER_VARIABLES);
     builder.environment().put(variable, held);
-    builder.environment().put("HOLDFAST_FENCING_TOKEN", token.toString());
+    String outer = builder.environment().put(TOKEN, token.toString());
+    String chain = Objects.requireNonNullElse(builder.environment().remove(NESTED), "");
+    if (outer != null) {
+      builder
+          .environment()
+          .put(NESTED, token + " " + (chain.startsWith(outer + " ") ? chain : outer));
+    }
     try {
-      return new ChildProcess(builder.start(), "HOLDFAST_FENCING_TOKEN=" + token);
+      return new ChildProcess(builder.start(), token.toString());
     } catch (IOException e) {
       throw new InvalidArgumentException("cannot run '" + command.get(0) + "': " + reason(e), e);
     }
@@ -278,6 +294,10 @@ public final class ChildProcess {
       return false;
     }
     // Latin-1 keeps one character for each byte, so the search is exact.
-    return new String(environment, StandardCharsets.ISO_8859_1).contains(mark);
+    String variables = new String(environment, StandardCharsets.ISO_8859_1);
+    Matcher nested = NESTED_VALUE.matcher(variables);
+    // A process that has dropped its own token has left the enclosing commands too.
+    String own = nested.find() && nested.group(2).contains(mark) ? nested.group(1) : mark;
+    return variables.contains(TOKEN + "=" + mark) || variables.contains(TOKEN + "=" + own);
   }
 }

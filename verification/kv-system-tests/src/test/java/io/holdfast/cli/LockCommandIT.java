@@ -295,6 +295,28 @@ class LockCommandIT {
     assertEquals(0, next.waitFor(), () -> errors(next));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKillAnOrphanOfANestedLockOnlyIfItKeepsItsToken(boolean keeps) throws Exception {
+    Files.writeString(directory.resolve("orphan"), "trap '' TERM; echo $$; exec sleep 50");
+    String job =
+        "'(env %s sh orphan &); sleep 50'".formatted(keeps ? "" : "-u HOLDFAST_FENCING_TOKEN");
+    // The outer command kills the inner one before that kills the orphan.
+    Process stopped =
+        shell(
+            "exec \"$0\" lock --stop-timeout 200ms outer -- \"$0\" lock --stop-timeout 1h inner -- sh -c "
+                + job);
+    var orphan = ProcessHandle.of(Long.parseLong(firstLine(stopped))).orElseThrow();
+    try {
+      signal("TERM", stopped);
+
+      stopped.waitFor();
+      assertEquals(!keeps, runs(orphan.pid()));
+    } finally {
+      orphan.destroyForcibly();
+    }
+  }
+
   @Test
   void shouldSignalWorkersThatStartWhileTheCommandIsBeingStopped() throws Exception {
     String job = "'echo $$; for i in $(seq 300); do sleep 60 & sleep 0.01; done; wait'";

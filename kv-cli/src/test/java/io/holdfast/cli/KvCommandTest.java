@@ -6,15 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.Locks;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code kv} commands: what they print and how they exit. */
 @Timeout(60)
@@ -278,6 +287,34 @@ class KvCommandTest {
 
   private void refused(int expected, String named, String... arguments) {
     kv.refused(expected, named, arguments);
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(50)
+  void shouldDescribeABucketWhoseKeysCannotBeListed(@TempDir Path folder) throws Exception {
+    String config =
+        """
+        jetstream { store_dir: "%s" }
+        accounts { A { jetstream: {max_consumers: 1}, users: [{user: app, password: p}] } }
+        no_auth_user: app
+        """;
+    Path file = Files.writeString(folder.resolve("nats.conf"), config.formatted(folder));
+    try (var nats = NatsServerProcess.startByFileOrSkip(file);
+        var store = RemoteStore.connect(RemoteOptions.to(nats.url()).build())) {
+      var bucket = store.createBucket(BucketConfig.of("b"));
+      bucket.put("k", "v");
+      var watching = new CountDownLatch(1);
+      var onlyConsumer = bucket.watch(WatchOptions.all(), entry -> watching.countDown());
+      try (onlyConsumer) {
+        watching.await();
+
+        int status = Holdfast.run("kv", "info", "b", "--url", nats.url(), "--timeout", "1m");
+
+        assertEquals(ExitCode.DONE, status, kv.errors());
+        assertFalse(kv.printed().contains("deleted"), kv.printed());
+      }
+    }
   }
 
   @Test

@@ -9,6 +9,9 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.net.remote.internal.bucket.RemoteBucket;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 
 /** Prints a bucket's size and settings. */
@@ -16,6 +19,8 @@ import picocli.CommandLine.Command;
 final class InfoCommand extends BucketCommand {
   /** Listing more keys would take seconds. */
   private static final long MAX_LISTED = 50_000;
+
+  private static final int LISTING_SECONDS = 2;
 
   @Override
   protected int with(Bucket bucket) throws Exception {
@@ -56,10 +61,12 @@ final class InfoCommand extends BucketCommand {
   private static long deletedKeys(Bucket bucket, BucketStatus status) throws InterruptedException {
     try {
       long counted = bucket instanceof RemoteBucket remote ? Waiting.on(remote.deletedKeys()) : -1;
-      return counted >= 0 || status.entries() > MAX_LISTED
-          ? counted
-          : Math.max(0, status.keys() - bucket.keys().items().size());
-    } catch (HoldfastException deniedOrSlow) {
+      if (counted >= 0 || status.entries() > MAX_LISTED) {
+        return counted;
+      }
+      var live = bucket.keysAsync().toCompletableFuture().get(LISTING_SECONDS, TimeUnit.SECONDS);
+      return Math.max(0, status.keys() - live.items().size());
+    } catch (HoldfastException | ExecutionException | TimeoutException deniedOrSlow) {
       return -1;
     }
   }

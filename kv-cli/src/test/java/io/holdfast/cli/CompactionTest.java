@@ -9,10 +9,12 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
+import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Ttl;
@@ -30,10 +32,12 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +95,36 @@ class CompactionTest {
                 throw new AssertionError(e);
               }
             }));
+  }
+
+  /** Recreates the bucket after the compaction's own check, as a delayed purge would find it. */
+  private void assertLatePurgeIsRejected() throws Exception {
+    Bucket bucket = create(1);
+    bucket.delete("a");
+    var real = (Compaction.Store) bucket;
+    var late =
+        new Compaction.Store() {
+          @Override
+          public CompletionStage<Listing<Entry>> markers(long from, long to) {
+            return real.markers(from, to);
+          }
+
+          @Override
+          public CompletionStage<Long> purgeBelow(String key, long revision, long incarnation) {
+            return store
+                .deleteBucketAsync("b")
+                .thenCompose(deleted -> store.createBucketAsync(BucketConfig.of("b")))
+                .thenCompose(created -> created.putAsync("a", Bytes.utf8("new")))
+                .thenCompose(written -> real.purgeBelow(key, revision, incarnation));
+          }
+        };
+
+    var run =
+        new Compaction(bucket, late, Runnable::run, removed -> {})
+            .start(Duration.ZERO, Instant.EPOCH);
+
+    assertThrows(UnavailableException.class, () -> Waiting.on(run));
+    assertEquals(List.of("a"), bucket.keys().items());
   }
 
   abstract class AnyStore {
@@ -225,6 +259,11 @@ class CompactionTest {
     }
 
     @Test
+    void shouldRejectAPurgeThatReachesARecreatedBucket() throws Exception {
+      assertLatePurgeIsRejected();
+    }
+
+    @Test
     void shouldStopWhenCancelled() throws Exception {
       Bucket bucket = create(1);
       bucket.delete("a");
@@ -256,6 +295,11 @@ class CompactionTest {
     @Override
     Duration checkInterval() {
       return Duration.ofHours(1);
+    }
+
+    @Test
+    void shouldRejectAPurgeThatReachesARecreatedBucket() throws Exception {
+      assertLatePurgeIsRejected();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
@@ -37,8 +38,11 @@ public final class Compaction {
     /** Reads a page of markers between two revisions, inclusive, and the revision it ends at. */
     CompletionStage<Listing<Entry>> markers(long from, long to);
 
-    /** Removes the entries of a key below a revision, and returns their number. */
-    CompletionStage<Long> purgeBelow(String key, long revision);
+    /**
+     * Removes the entries of a key below a revision, and returns their number. A store that can
+     * tell fails with {@link NotFoundException} if the bucket has another incarnation.
+     */
+    CompletionStage<Long> purgeBelow(String key, long revision, long incarnation);
   }
 
   private final Bucket bucket;
@@ -108,9 +112,7 @@ public final class Compaction {
         status -> {
           // The same revisions would now belong to other entries.
           if (status.incarnation() != plan.status.incarnation()) {
-            throw new UnavailableException(
-                "bucket '%s' was recreated or restored during its compaction: compact it again"
-                    .formatted(bucket.name()));
+            throw replaced();
           }
           var purges = next.stream().map(each -> purge(plan, each).toCompletableFuture()).toList();
           then(
@@ -126,6 +128,8 @@ public final class Compaction {
                 } else if (Waiting.causeOf(failure) instanceof OverloadedException && batch > 1) {
                   batch /= 2;
                   remove(plan, markers, from, pageEnd);
+                } else if (Waiting.causeOf(failure) instanceof NotFoundException) {
+                  throw replaced();
                 } else {
                   result.completeExceptionally(Waiting.causeOf(failure));
                 }
@@ -133,9 +137,15 @@ public final class Compaction {
         });
   }
 
+  private UnavailableException replaced() {
+    return new UnavailableException(
+        "bucket '%s' was deleted, recreated or restored during its compaction: compact it again"
+            .formatted(bucket.name()));
+  }
+
   private CompletionStage<Long> purge(Plan plan, Entry marker) {
     if (plan.status.config().history() == 1 && plan.status.entries() == plan.status.keys()) {
-      return store.purgeBelow(marker.key(), marker.revision() + 1);
+      return store.purgeBelow(marker.key(), marker.revision() + 1, plan.status.incarnation());
     }
     // The marker may be part of the history of a key that is live again.
     return bucket
@@ -144,7 +154,8 @@ public final class Compaction {
             live ->
                 live.isPresent()
                     ? CompletableFuture.completedFuture(0L)
-                    : store.purgeBelow(marker.key(), marker.revision() + 1));
+                    : store.purgeBelow(
+                        marker.key(), marker.revision() + 1, plan.status.incarnation()));
   }
 
   /** Runs the next step as a new task, so that completed stages do not deepen the stack. */

@@ -169,7 +169,11 @@ final class BucketHandle implements Bucket, Compaction.Store {
   }
 
   @Override
-  public CompletionStage<Long> purgeBelow(String key, long revision) {
+  public CompletionStage<Long> purgeBelow(String key, long revision, long incarnation) {
+    var view = store.view().bucket(name);
+    if (view == null || view.id().incarnation() != incarnation) {
+      return CompletableFuture.failedFuture(OutcomeMapper.noBucket(name));
+    }
     return store.write(
         new Command.PurgeEntries(name, key, revision, 0),
         outcome -> OutcomeMapper.removed(name, outcome));

@@ -296,17 +296,29 @@ public final class StreamApi {
     AuditLog.purge(
         request.origin().client(),
         "requested a purge of " + filter + " in bucket " + name.bucket());
-    return store
-        .submit(
-            new Command.PurgeEntries(
-                name.bucket(), filter, below == 0 ? Long.MAX_VALUE : below, keep))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Refused refused) {
-                throw RefusalMapper.ofBucket(refused.refusal());
-              }
-              return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
-            });
+    var purge =
+        new Command.PurgeEntries(name.bucket(), filter, below == 0 ? Long.MAX_VALUE : below, keep);
+    // A compaction names revisions, which a recreated or restored bucket gives to other entries.
+    long incarnation = body.number("incarnation", 0);
+    CompletionStage<Outcome> submitted =
+        incarnation == 0
+            ? store.submit(purge)
+            : reads
+                .bucket(name, bucket -> bucket.id().incarnation() == incarnation)
+                .thenCompose(
+                    same -> {
+                      if (!same) {
+                        throw ApiError.streamNotFound();
+                      }
+                      return store.submit(purge);
+                    });
+    return submitted.thenApply(
+        outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            throw RefusalMapper.ofBucket(refused.refusal());
+          }
+          return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
+        });
   }
 
   private static Map<String, Object> purged(long count) {

@@ -198,8 +198,8 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   }
 
   @Override
-  public CompletionStage<Long> purgeBelow(String key, long revision) {
-    return ApiFutures.of(streams.purge(name, key, revision));
+  public CompletionStage<Long> purgeBelow(String key, long revision, long incarnation) {
+    return ApiFutures.of(streams.purge(name, key, revision, incarnation));
   }
 
   @Override

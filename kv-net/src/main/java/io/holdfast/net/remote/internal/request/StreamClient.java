@@ -126,13 +126,15 @@ public final class StreamClient {
   }
 
   /** Removes the entries of a key below a revision. A late duplicate finds nothing to remove. */
-  public CompletionStage<Long> purge(String bucket, String key, long below) {
+  public CompletionStage<Long> purge(String bucket, String key, long below, long incarnation) {
     var message =
         new Outgoing(
             API + "STREAM.PURGE." + StreamJson.stream(bucket),
             JsonBody.of(
                 body ->
-                    body.text("filter", StreamJson.keyPrefix(bucket) + key).number("seq", below)));
+                    body.text("filter", StreamJson.keyPrefix(bucket) + key)
+                        .number("seq", below)
+                        .optionalNumber("incarnation", server.holdfast() ? incarnation : 0, 0)));
     return requester
         .send(
             new Call(

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client meets errors of its own JVM, such as a full heap, at chosen moments. */
 class ClientErrorTest {
@@ -59,6 +61,23 @@ class ClientErrorTest {
     assertInstanceOf(LossReason.Forced.class, world.get(held.lost()));
     assertEquals(TTL.dividedBy(10), world.get(granted).minus(world.get(told)));
     assertTrue(acquire("b").held());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void shouldKeepTheSafetyMarginIfASecondErrorInterruptsTheRestart(int failingTask) {
+    var held = acquire("a");
+    held.onState(state -> {});
+    var granted = bob.queue("a").thenApply(next -> world.time.elapsed());
+    jvm.failNextTask();
+    assertThrows(FaultyScheduler.SimulatedError.class, () -> alice.statusAsync("other"));
+
+    jvm.failTask(failingTask);
+
+    assertTrue(world.time.runUntil(() -> !held.held(), TTL));
+    Duration lost = world.time.elapsed();
+    Duration margin = world.get(granted).minus(lost);
+    assertTrue(margin.compareTo(TTL.dividedBy(10)) >= 0, "granted after " + margin);
   }
 
   @Test
@@ -166,7 +185,7 @@ class ClientErrorTest {
 
     private final Scheduler real;
     private final Set<Cancellation> timers = new HashSet<>();
-    private boolean taskFails;
+    private int tasksUntilFailure;
     private boolean clockFails;
 
     FaultyScheduler(Scheduler real) {
@@ -174,7 +193,11 @@ class ClientErrorTest {
     }
 
     void failNextTask() {
-      taskFails = true;
+      failTask(1);
+    }
+
+    void failTask(int number) {
+      tasksUntilFailure = number;
     }
 
     void failNextClockRead() {
@@ -188,8 +211,7 @@ class ClientErrorTest {
 
     @Override
     public void execute(Runnable task) {
-      if (taskFails) {
-        taskFails = false;
+      if (tasksUntilFailure > 0 && --tasksUntilFailure == 0) {
         throw new SimulatedError();
       }
       real.execute(task);

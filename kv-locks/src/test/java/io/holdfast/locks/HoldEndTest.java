@@ -14,6 +14,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,5 +178,24 @@ class HoldEndTest {
 
     assertEquals(ReleaseOutcome.RELEASED, world.get(held.releaseAsync()));
     assertEquals(List.of(), world.keys("lock.>"));
+  }
+
+  @Test
+  void shouldNotReturnFromCloseWhileTheReleaseIsUnanswered() throws Exception {
+    var held = alice.acquire("a");
+    world.settle();
+    alice.link.cut();
+    var closing = new Thread(held::close);
+
+    closing.start();
+
+    Eventually.until(
+        Duration.ofSeconds(30),
+        "close to wait or return",
+        () -> !closing.isAlive() || closing.getState() == Thread.State.TIMED_WAITING);
+    assertTrue(closing.isAlive());
+    alice.link.heal();
+    world.get(held.releaseAsync());
+    closing.join();
   }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -35,10 +36,11 @@ public final class ChildProcess {
 
   private static final String TOKEN = "HOLDFAST_FENCING_TOKEN";
 
-  /** In a nested command, its token and then those of the enclosing commands, which it replaced. */
+  /** Under a nested command: its token, its process ID, and the enclosing tokens. */
   private static final String NESTED = "HOLDFAST_NESTED_TOKENS";
 
-  private static final Pattern NESTED_VALUE = Pattern.compile(NESTED + "=([^ \0]+) ([^\0]*)");
+  private static final Pattern NESTED_VALUE =
+      Pattern.compile(NESTED + "=([^ \0]+) (\\d+) ([^\0]*)");
 
   private static final Set<String> LAUNCHER_VARIABLES =
       Set.of("HOLDFAST_JVM", "HOLDFAST_SERVER_JVM", "HOLDFAST_TERMINAL");
@@ -54,6 +56,9 @@ public final class ChildProcess {
    * orphaned.
    */
   private final Set<ProcessHandle> tracked = new LinkedHashSet<>();
+
+  /** The IDs of all processes that were ever tracked. */
+  private final Set<String> seen = new HashSet<>();
 
   /** When the first call of {@link #stop} sent its signal. */
   private @Nullable Long stoppedNanos;
@@ -83,9 +88,10 @@ public final class ChildProcess {
     String outer = builder.environment().put(TOKEN, token.toString());
     String chain = Objects.requireNonNullElse(builder.environment().remove(NESTED), "");
     if (outer != null) {
+      String enclosing = chain.startsWith(outer + " ") ? chain : outer;
       builder
           .environment()
-          .put(NESTED, token + " " + (chain.startsWith(outer + " ") ? chain : outer));
+          .put(NESTED, token + " " + ProcessHandle.current().pid() + " " + enclosing);
     }
     try {
       return new ChildProcess(builder.start(), token.toString());
@@ -257,6 +263,7 @@ public final class ChildProcess {
     alive.removeIf(ChildProcess::isZombie);
     tracked.clear();
     tracked.addAll(alive);
+    alive.forEach(each -> seen.add(Long.toString(each.pid())));
     return alive;
   }
 
@@ -296,8 +303,10 @@ public final class ChildProcess {
     // Latin-1 keeps one character for each byte, so the search is exact.
     String variables = new String(environment, StandardCharsets.ISO_8859_1);
     Matcher nested = NESTED_VALUE.matcher(variables);
-    // A process that has dropped its own token has left the enclosing commands too.
-    String own = nested.find() && nested.group(2).contains(mark) ? nested.group(1) : mark;
+    // A nested command that ended before the stop has left its processes running on purpose.
+    boolean interrupted =
+        nested.find() && nested.group(3).contains(mark) && seen.contains(nested.group(2));
+    String own = interrupted ? nested.group(1) : mark;
     return variables.contains(TOKEN + "=" + mark) || variables.contains(TOKEN + "=" + own);
   }
 }

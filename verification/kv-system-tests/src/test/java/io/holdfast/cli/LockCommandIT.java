@@ -318,6 +318,22 @@ class LockCommandIT {
   }
 
   @Test
+  void shouldSpareADaemonThatAFinishedNestedLockStarted() throws Exception {
+    String job = "'\"$0\" lock inner -- sh start; cat pid; sleep 50'";
+    Files.writeString(directory.resolve("start"), "sleep 50 >/dev/null & echo $! >pid");
+    Process stopped = shell("exec \"$0\" lock outer -- sh -c " + job + " \"$0\"");
+    var daemon = ProcessHandle.of(Long.parseLong(firstLine(stopped))).orElseThrow();
+    try {
+      signal("TERM", stopped);
+
+      stopped.waitFor();
+      assertTrue(runs(daemon.pid()));
+    } finally {
+      daemon.destroyForcibly();
+    }
+  }
+
+  @Test
   void shouldSignalWorkersThatStartWhileTheCommandIsBeingStopped() throws Exception {
     String job = "'echo $$; for i in $(seq 300); do sleep 60 & sleep 0.01; done; wait'";
     Process stopped = shell("exec \"$0\" lock --stop-timeout 10s burst -- sh -c " + job);

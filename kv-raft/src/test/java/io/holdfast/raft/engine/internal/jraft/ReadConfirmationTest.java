@@ -29,6 +29,7 @@ import io.holdfast.raft.storage.LogFixture;
 import io.holdfast.raft.storage.SegmentedLog;
 import io.holdfast.raft.storage.SimulatedDisk;
 import io.holdfast.raft.storage.SnapshotFolder;
+import io.holdfast.raft.storage.StorageFaultException;
 import io.holdfast.raft.storage.VoteFile;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -58,7 +59,9 @@ class ReadConfirmationTest {
   private final ScriptedPeers peers = new ScriptedPeers();
   private final CompletableFuture<Void> hasRole = new CompletableFuture<>();
   private final CompletableFuture<Long> awaitedCommit = new CompletableFuture<>();
+  private final SimulatedDisk disk = new SimulatedDisk();
   private volatile long applied;
+  private VoteFile vote;
   private ConsensusGroup group;
 
   @AfterEach
@@ -117,6 +120,17 @@ class ReadConfirmationTest {
 
     assertUnavailable("", read());
     assertFalse(isGranted(askToRead(3, TERM)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void shouldConfirmNoReadOnceTheTermCannotBeStored(int voters) throws Exception {
+    lead(voters);
+    disk.failSync(1);
+
+    assertThrows(StorageFaultException.class, () -> vote.write(new VoteFile.Vote(TERM + 1, "")));
+
+    assertUnavailable("", read());
   }
 
   @Test
@@ -227,11 +241,12 @@ class ReadConfirmationTest {
 
   /** The election timeout is so long that only the test starts an election. */
   private void open(int voters) {
-    var scope = LogFixture.scope(new SimulatedDisk());
+    var scope = LogFixture.scope(disk);
+    vote = VoteFile.open(Path.of("/node/vote"), scope);
     var storage =
         new GroupStorage(
             SegmentedLog.open(LogFixture.FOLDER, LogFixture.options(scope)),
-            VoteFile.open(Path.of("/node/vote"), scope),
+            vote,
             SnapshotFolder.open(Path.of("/node/snapshots"), scope));
     var members = IntStream.rangeClosed(1, voters).mapToObj(ReadConfirmationTest::member).toList();
     var settings = new GroupSettings(name, member(1), members, Duration.ofMinutes(20), 1 << 20);

@@ -98,9 +98,10 @@ class CompactionTest {
   }
 
   /** Recreates the bucket after the compaction's own check, as a delayed purge would find it. */
-  private void assertLatePurgeIsRejected() throws Exception {
+  private void assertLatePurgeFailsTheCompaction() throws Exception {
     Bucket bucket = create(1);
     bucket.delete("a");
+    Eventually.pass(Duration.ofMillis(2));
     var real = (Compaction.Store) bucket;
     var late =
         new Compaction.Store() {
@@ -124,7 +125,6 @@ class CompactionTest {
             .start(Duration.ZERO, Instant.EPOCH);
 
     assertThrows(UnavailableException.class, () -> Waiting.on(run));
-    assertEquals(List.of("a"), bucket.keys().items());
   }
 
   abstract class AnyStore {
@@ -260,7 +260,8 @@ class CompactionTest {
 
     @Test
     void shouldRejectAPurgeThatReachesARecreatedBucket() throws Exception {
-      assertLatePurgeIsRejected();
+      assertLatePurgeFailsTheCompaction();
+      assertEquals(List.of("a"), store.bucket("b").keys().items());
     }
 
     @Test
@@ -299,7 +300,8 @@ class CompactionTest {
 
     @Test
     void shouldRejectAPurgeThatReachesARecreatedBucket() throws Exception {
-      assertLatePurgeIsRejected();
+      assertLatePurgeFailsTheCompaction();
+      assertEquals(List.of("a"), store.bucket("b").keys().items());
     }
 
     @Test
@@ -330,6 +332,11 @@ class CompactionTest {
     @Override
     Duration checkInterval() {
       return Duration.ofMillis(200);
+    }
+
+    @Test
+    void shouldReportAPurgeThatReachedARecreatedBucket() throws Exception {
+      assertLatePurgeFailsTheCompaction();
     }
 
     @Test

@@ -91,7 +91,7 @@ public final class Compaction {
   private void read(Plan plan, long from) {
     long last = plan.status.lastRevision();
     if (from > last) {
-      result.complete(removed);
+      ifUnchanged(plan, () -> result.complete(removed));
       return;
     }
     then(
@@ -107,13 +107,9 @@ public final class Compaction {
       return;
     }
     List<Entry> next = markers.subList(from, Math.min(markers.size(), from + batch));
-    then(
-        bucket.statusAsync(),
-        status -> {
-          // The same revisions would now belong to other entries.
-          if (status.incarnation() != plan.status.incarnation()) {
-            throw replaced();
-          }
+    ifUnchanged(
+        plan,
+        () -> {
           var purges = next.stream().map(each -> purge(plan, each).toCompletableFuture()).toList();
           then(
               CompletableFuture.allOf(purges.toArray(CompletableFuture<?>[]::new))
@@ -137,9 +133,22 @@ public final class Compaction {
         });
   }
 
+  /** In another incarnation, the same revisions belong to other entries. */
+  private void ifUnchanged(Plan plan, Runnable step) {
+    then(
+        bucket.statusAsync(),
+        status -> {
+          if (status.incarnation() != plan.status.incarnation()) {
+            throw replaced();
+          }
+          step.run();
+        });
+  }
+
   private UnavailableException replaced() {
     return new UnavailableException(
-        "bucket '%s' was deleted, recreated or restored during its compaction: compact it again"
+        ("bucket '%s' was deleted, recreated or restored during its compaction, which can remove"
+                + " new values of formerly deleted keys: check those, and compact it again")
             .formatted(bucket.name()));
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.kv.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -404,5 +405,12 @@ class CursorTest {
     bench.written(Operation.Put.of("a", Bytes.utf8("hello")));
     var batch = assertInstanceOf(Batch.Entries.class, open(WatchOptions.key("a")).read(1, 1));
     assertEquals("hello", batch.entries().get(0).value().utf8());
+  }
+
+  @Test
+  void shouldCountAsWatchedOnceACursorIsOpen() {
+    assertFalse(bench.machine.isWatched());
+    read(open(WatchOptions.all()));
+    assertTrue(bench.machine.isWatched());
   }
 }

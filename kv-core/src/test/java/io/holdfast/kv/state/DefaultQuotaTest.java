@@ -75,6 +75,16 @@ class DefaultQuotaTest {
   }
 
   @Test
+  void shouldReuseTheSpaceOfALargeValueThatTheSameWritePurges() {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    assertEquals(2, fill(StateFixture.BUCKET, "large", LARGE));
+
+    state.written(Operation.Purge.of("large0"), Operation.Put.of("moved", LARGE));
+
+    assertEquals(LARGE, state.latest("moved").value());
+  }
+
+  @Test
   void shouldKeepAnExplicitQuotaUntilItIsReset() {
     state.apply(new Command.SetQuota(5000));
     assertEquals(new Outcome.QuotaSet(5000), state.apply(new Command.DefaultQuota(QUOTA, false)));

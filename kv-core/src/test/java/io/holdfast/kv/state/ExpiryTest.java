@@ -12,6 +12,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.EntryKind;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.Operation;
@@ -170,6 +171,20 @@ class ExpiryTest {
       assertNull(bench.view().latest("k" + seconds));
     }
     assertEquals(1, bench.tick(SECOND.multipliedBy(50)));
+  }
+
+  @Test
+  void shouldDropAKeyThatExpiresWithoutAMarkerFromRangeReads() {
+    var bench = StateFixture.plain();
+    put(bench, "queue.1", SECOND);
+    var queue = List.of(KeyRange.oldest("queue.", 1));
+    assertEquals(
+        1, bench.machine.ranges(StateFixture.BUCKET, queue).orElseThrow().items().get(0).count());
+
+    bench.tick(SECOND);
+
+    assertEquals(
+        0, bench.machine.ranges(StateFixture.BUCKET, queue).orElseThrow().items().get(0).count());
   }
 
   @Test

@@ -122,6 +122,22 @@ class LimitsTest {
   }
 
   @Test
+  void shouldKeepTheNewestEntryWhenTheLimitIsLoweredBelowItsSize() {
+    var bench = StateFixture.with(config().flags(DROPPING));
+    bench.put("a", "123456789");
+    bench.apply(new Command.UpdateBucket(config().maxBytes(5).flags(DROPPING).build()));
+    assertNotNull(bench.view().latest("a"));
+  }
+
+  @Test
+  void shouldAllowAMarkerBesideAValueOfTheSameSizeInAFullBucket() {
+    var bench = StateFixture.with(config().maxBytes(10));
+    bench.put("a", "123456789");
+    bench.written(Operation.Put.of("a", Bytes.utf8("987654321")), Operation.Delete.of("b"));
+    assertEquals(Bytes.utf8("987654321"), bench.latest("a").value());
+  }
+
+  @Test
   void shouldDiscardAKeysHistoryOnAKeyRollupWrite() {
     var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");

@@ -3,17 +3,21 @@ package io.holdfast.kv.state;
 import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,5 +83,17 @@ class WriteTest {
     bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
     bench.apply(new Command.CreateBucket(BucketConfig.of(StateFixture.BUCKET)));
     assertTrue(bench.view().id().incarnation() > first);
+  }
+
+  @Test
+  void shouldRefuseRangeReadsAfterALogEntryWasAppliedInPart() {
+    var state = StateFixture.plain();
+    Command put = Command.Write.of(StateFixture.BUCKET, Operation.Put.of("k", Bytes.EMPTY));
+
+    assertThrows(IllegalStateException.class, () -> state.apply(Arrays.asList(put, null)));
+
+    assertThrows(
+        StoreClosedException.class,
+        () -> state.machine.ranges(StateFixture.BUCKET, List.of(KeyRange.key("k"))));
   }
 }

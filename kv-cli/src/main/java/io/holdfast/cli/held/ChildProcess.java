@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -57,8 +57,8 @@ public final class ChildProcess {
    */
   private final Set<ProcessHandle> tracked = new LinkedHashSet<>();
 
-  /** The IDs of all processes that were ever tracked. */
-  private final Set<String> seen = new HashSet<>();
+  /** The IDs of the processes that got SIGKILL. */
+  private final Set<String> killed = ConcurrentHashMap.newKeySet();
 
   /** When the first call of {@link #stop} sent its signal. */
   private @Nullable Long stoppedNanos;
@@ -230,6 +230,7 @@ public final class ChildProcess {
       if (left.isEmpty()) {
         break;
       }
+      left.forEach(each -> killed.add(Long.toString(each.pid())));
       left.forEach(ProcessHandle::destroyForcibly);
       // SIGKILL is asynchronous, so even an interrupted caller has to wait.
       interrupted |= Thread.interrupted();
@@ -263,7 +264,6 @@ public final class ChildProcess {
     alive.removeIf(ChildProcess::isZombie);
     tracked.clear();
     tracked.addAll(alive);
-    alive.forEach(each -> seen.add(Long.toString(each.pid())));
     return alive;
   }
 
@@ -303,9 +303,9 @@ public final class ChildProcess {
     // Latin-1 keeps one character for each byte, so the search is exact.
     String variables = new String(environment, StandardCharsets.ISO_8859_1);
     Matcher nested = NESTED_VALUE.matcher(variables);
-    // A nested command that ended before the stop has left its processes running on purpose.
+    // A nested command stops its own processes, unless it is killed first.
     boolean interrupted =
-        nested.find() && nested.group(3).contains(mark) && seen.contains(nested.group(2));
+        nested.find() && nested.group(3).contains(mark) && killed.contains(nested.group(2));
     String own = interrupted ? nested.group(1) : mark;
     return variables.contains(TOKEN + "=" + mark) || variables.contains(TOKEN + "=" + own);
   }

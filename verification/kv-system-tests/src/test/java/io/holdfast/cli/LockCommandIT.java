@@ -319,18 +319,19 @@ class LockCommandIT {
 
   @Test
   void shouldSpareADaemonThatAFinishedNestedLockStarted() throws Exception {
-    String job = "'\"$0\" lock inner -- sh start; cat pid; sleep 50'";
     Files.writeString(directory.resolve("start"), "sleep 50 >/dev/null & echo $! >pid");
-    Process stopped = shell("exec \"$0\" lock outer -- sh -c " + job + " \"$0\"");
-    var daemon = ProcessHandle.of(Long.parseLong(firstLine(stopped))).orElseThrow();
-    try {
-      signal("TERM", stopped);
+    Files.writeString(
+        directory.resolve("job"),
+        "trap '\"$1\" lock inner -- sh start; exit' TERM; echo ready; sleep 50 & wait");
+    Process stopped = shell("exec \"$0\" lock --stop-timeout 20s outer -- sh job \"$0\"");
+    firstLine(stopped);
 
-      stopped.waitFor();
-      assertTrue(runs(daemon.pid()));
-    } finally {
-      daemon.destroyForcibly();
-    }
+    signal("TERM", stopped);
+
+    stopped.waitFor();
+    long daemon = Long.parseLong(Files.readString(directory.resolve("pid")).strip());
+    assertTrue(runs(daemon), () -> errors(stopped));
+    ProcessHandle.of(daemon).ifPresent(ProcessHandle::destroyForcibly);
   }
 
   @Test

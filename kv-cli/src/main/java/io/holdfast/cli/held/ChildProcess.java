@@ -253,6 +253,18 @@ public final class ChildProcess {
   }
 
   private synchronized Set<ProcessHandle> processTree() {
+    if (!tracked.isEmpty()) {
+      Set<ProcessHandle> alive = scan();
+      if (!alive.isEmpty()) {
+        return alive;
+      }
+      // One scan misses a process that the last one started just before it exited.
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    return scan();
+  }
+
+  private Set<ProcessHandle> scan() {
     tracked.add(process.toHandle());
     marked(tracked);
     Set<ProcessHandle> alive = new LinkedHashSet<>();

@@ -1,6 +1,7 @@
 package io.holdfast.cli.held;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.testkit.Eventually;
@@ -9,6 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,5 +54,29 @@ class ChildProcessTest {
       worker.destroyForcibly();
       hook.join();
     }
+  }
+
+  /** Repeated, because the fork has to fall between the listing of processes and their check. */
+  @RepeatedTest(30)
+  @Tag("extended")
+  void shouldKillAProcessThatTheCleanupStartsAsItExits(
+      RepetitionInfo repetition, @TempDir Path folder) throws Exception {
+    Path pid = folder.resolve("pid");
+    String job =
+        "trap 'sleep 0.0%d; sleep 50 & echo $! >\"$0\"; exit' TERM; : >\"$0\"; sleep 50 & wait";
+    var child =
+        ChildProcess.start(
+            List.of(
+                "sh", "-c", job.formatted(30 + repetition.getCurrentRepetition()), pid.toString()),
+            "HOLDFAST_LOCK",
+            "test",
+            new FencingToken(ProcessHandle.current().pid(), 2));
+    Eventually.until(Duration.ofSeconds(30), "the trap is set", () -> Files.exists(pid));
+
+    child.stop(Duration.ofMillis(150));
+
+    boolean leaked = child.hasProcesses();
+    child.terminate(Duration.ZERO);
+    assertFalse(leaked);
   }
 }

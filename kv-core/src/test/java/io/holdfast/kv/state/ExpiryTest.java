@@ -176,10 +176,13 @@ class ExpiryTest {
   @Test
   void shouldDropAKeyThatExpiresWithoutAMarkerFromRangeReads() {
     var bench = StateFixture.plain();
-    put(bench, "queue.1", SECOND);
+    // A long queue is read from an index.
+    for (int i = 0; i < 100; i++) {
+      put(bench, "queue." + i, SECOND);
+    }
     var queue = List.of(KeyRange.oldest("queue.", 1));
     assertEquals(
-        1, bench.machine.ranges(StateFixture.BUCKET, queue).orElseThrow().items().get(0).count());
+        100, bench.machine.ranges(StateFixture.BUCKET, queue).orElseThrow().items().get(0).count());
 
     bench.tick(SECOND);
 

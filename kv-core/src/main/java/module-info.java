@@ -27,6 +27,20 @@ module io.holdfast.kv {
       io.holdfast.net,
       io.holdfast.node,
       io.holdfast.raft;
+  exports io.holdfast.kv.internal.logging to
+      io.holdfast.bench,
+      io.holdfast.cli,
+      io.holdfast.config,
+      io.holdfast.console,
+      io.holdfast.election,
+      io.holdfast.junit,
+      io.holdfast.locks,
+      io.holdfast.net,
+      io.holdfast.node,
+      io.holdfast.raft,
+      io.holdfast.schedule,
+      io.holdfast.shedlock,
+      io.holdfast.spring;
   exports io.holdfast.kv.log;
   exports io.holdfast.kv.state;
   exports io.holdfast.kv.store;

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.kv.internal.logging.HandOff;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 
@@ -16,6 +17,7 @@ public final class CapturedLog implements AutoCloseable {
 
   /** Returns the number of lines that contain the text. */
   public long count(String text) {
+    HandOff.flush();
     return log.toString(UTF_8).lines().filter(line -> line.contains(text)).count();
   }
 

@@ -33,7 +33,8 @@ public final class DaemonThreads {
   private static ThreadFactory factory(Supplier<String> names) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return task -> {
-      Thread thread = new Thread(null, task, names.get(), 0, false);
+      // The lambda puts this class on the stack, by which the log recognizes these threads.
+      Thread thread = new Thread(null, () -> task.run(), names.get(), 0, false);
       thread.setDaemon(true);
       thread.setContextClassLoader(loader);
       return thread;

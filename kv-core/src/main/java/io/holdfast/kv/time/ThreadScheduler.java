@@ -1,11 +1,13 @@
 package io.holdfast.kv.time;
 
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.HandOff;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A real-time scheduler with one timer thread that dispatches tasks to an executor. If the executor
@@ -19,6 +21,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private final TimerThread timer;
   private final Executor callbacks;
   private final AutoCloseable ownedCallbacks;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   private ThreadScheduler(String name, Executor callbacks, AutoCloseable ownedCallbacks) {
     this.callbacks = callbacks;
@@ -26,6 +29,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     this.timer = new TimerThread(DaemonThreads.named(name + "-timer"), callbacks);
     // Start eagerly, because thread creation may fail later.
     timer.start();
+    HandOff.retain();
   }
 
   /**
@@ -87,6 +91,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       ownedCallbacks.close();
     } catch (Exception e) {
       throw new IllegalStateException("executor did not shut down", e);
+    } finally {
+      if (!closed.getAndSet(true)) {
+        HandOff.release();
+      }
     }
   }
 }

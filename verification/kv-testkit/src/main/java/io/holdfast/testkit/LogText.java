@@ -1,5 +1,6 @@
 package io.holdfast.testkit;
 
+import io.holdfast.kv.internal.logging.HandOff;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ public final class LogText implements AutoCloseable {
 
   /** Returns the output captured so far. */
   public String all() {
+    HandOff.flush();
     return text.toString(StandardCharsets.UTF_8);
   }
 
@@ -29,6 +31,7 @@ public final class LogText implements AutoCloseable {
 
   @Override
   public void close() {
+    HandOff.flush();
     System.setErr(before);
     before.print(all());
   }

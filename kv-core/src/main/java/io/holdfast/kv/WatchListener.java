@@ -1,6 +1,6 @@
 package io.holdfast.kv;
 
-import org.slf4j.LoggerFactory;
+import io.holdfast.kv.internal.logging.Log;
 import org.slf4j.event.Level;
 
 /**
@@ -49,9 +49,9 @@ public interface WatchListener {
    * @param reason the failure
    */
   default void onClosed(HoldfastException reason) {
-    LoggerFactory.getLogger(WatchListener.class)
-        .atLevel(reason instanceof StoreClosedException ? Level.DEBUG : Level.WARN)
-        .log(
+    Log.of(WatchListener.class)
+        .at(
+            reason instanceof StoreClosedException ? Level.DEBUG : Level.WARN,
             "A watch has ended, and its listener {} will receive no more entries: {}."
                 + " Override WatchListener.onClosed to start a new watch",
             getClass().getName(),

@@ -7,6 +7,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.internal.barrier.CountedLatch;
 import io.holdfast.locks.internal.barrier.LeasedBarrier;
@@ -41,15 +42,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the lock recipes of one client and manages its shutdown. Mutable state is confined to the
  * session's mailbox.
  */
 final class LockClient implements Locks {
-  private static final Logger log = LoggerFactory.getLogger(LockClient.class);
+  private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
   private final HoldRegistry holds;

@@ -1,16 +1,15 @@
 package io.holdfast.locks;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A shutdown hook that drains a lock client within a time limit. */
 final class ShutdownDrain {
-  private static final Logger log = LoggerFactory.getLogger(ShutdownDrain.class);
+  private static final Log log = Log.of(ShutdownDrain.class);
 
   private final Locks locks;
   private final Duration longest;

@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.raft.ClusterOptions;
@@ -17,12 +18,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds and validates a node's cluster configuration. */
 record ClusterSetting(ClusterOptions options) {
-  private static final Logger log = LoggerFactory.getLogger(ClusterSetting.class);
+  private static final Log log = Log.of(ClusterSetting.class);
 
   /**
    * Combines the builder's cluster settings, or returns null if none were given. Null arguments are

@@ -10,6 +10,7 @@ import io.holdfast.kv.internal.LibraryVersions;
 import io.holdfast.kv.internal.Release;
 import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.internal.backup.BackupFormat;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -35,8 +36,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An embeddable Holdfast node: an in-memory or durable store with an optional NATS server.
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  */
 public final class HoldfastNode implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(HoldfastNode.class);
+  private static final Log log = Log.of(HoldfastNode.class);
 
   private final String place;
   private final ThreadScheduler scheduler;

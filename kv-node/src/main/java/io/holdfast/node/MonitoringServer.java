@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
@@ -20,15 +21,13 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node's running HTTP server. Thread-safe. */
 final class MonitoringServer {
   /** The request timeout; a slower response is useless for monitoring. */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
-  private static final Logger log = LoggerFactory.getLogger(MonitoringServer.class);
+  private static final Log log = Log.of(MonitoringServer.class);
 
   private final HttpEndpoint endpoint;
   private final MonitoringEndpoints pages;

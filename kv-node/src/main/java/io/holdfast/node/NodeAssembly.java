@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.QuotaControl;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -42,7 +43,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a node's components and closes them again if startup fails. Single-use and not thread-safe.
@@ -272,7 +272,7 @@ final class NodeAssembly {
             host, http.port(), liveness, http.encrypted() ? certificates::current : null);
     opened.push(endpoint);
     if (http.encrypted() && !settings.serving()) {
-      LoggerFactory.getLogger(NodeAssembly.class)
+      Log.of(NodeAssembly.class)
           .info("TLS for HTTP uses {}", certificates.current().implementation());
     }
     return endpoint;

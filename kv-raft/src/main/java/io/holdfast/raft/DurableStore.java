@@ -1,6 +1,7 @@
 package io.holdfast.raft;
 
 import io.holdfast.kv.Internal;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.store.LogBackedStore;
@@ -26,8 +27,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens persistent, in-process stores: either standalone, without any socket, or as a node of a
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * JVM, which end after a minute of inactivity.
  */
 public final class DurableStore {
-  private static final Logger logger = LoggerFactory.getLogger(DurableStore.class);
+  private static final Log logger = Log.of(DurableStore.class);
 
   private static final Duration CERTIFICATE_POLL = Duration.ofSeconds(2);
 

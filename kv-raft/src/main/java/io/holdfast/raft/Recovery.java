@@ -4,6 +4,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.internal.backup.BackupInput;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.state.SnapshotRestore;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.time.DurationText;
@@ -30,8 +31,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates a new store from a backup or from one node's data directory. The result starts standalone
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * {@link RecoveryOptions#tokenFloor}. All locks are released.
  */
 public final class Recovery {
-  private static final Logger log = LoggerFactory.getLogger(Recovery.class);
+  private static final Log log = Log.of(Recovery.class);
 
   /** The default lease TTL of lock clients. */
   private static final Duration MIN_LOCK_DELAY = Duration.ofSeconds(10);

@@ -10,6 +10,7 @@ import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.log.CommandLog;
@@ -57,8 +58,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Raft-backed command log that batches commands, persists them on a quorum and applies them in
@@ -72,7 +71,7 @@ import org.slf4j.LoggerFactory;
  * caller's.
  */
 final class ReplicatedLog implements CommandLog {
-  private static final Logger logger = LoggerFactory.getLogger(ReplicatedLog.class);
+  private static final Log logger = Log.of(ReplicatedLog.class);
 
   private final LogContext context;
   private final LeaderState leaderState;

@@ -9,6 +9,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
@@ -33,15 +34,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link Jobs} with a leader election or with partitions. Thread-safe: definitions
  * change under its monitor, and job state is confined to a mailbox.
  */
 final class DefaultJobs implements Jobs, LocalJobs {
-  private static final Logger log = LoggerFactory.getLogger(DefaultJobs.class);
+  private static final Log log = Log.of(DefaultJobs.class);
 
   /** The longest delay that fits in a long of nanoseconds: 292 years. */
   private static final Duration MAX_DELAY = Duration.ofNanos(Long.MAX_VALUE);

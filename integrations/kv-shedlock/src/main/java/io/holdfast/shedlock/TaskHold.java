@@ -1,20 +1,19 @@
 package io.holdfast.shedlock;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.MutexHandle;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One task's hold on a lock, across all extensions. Thread-safe: mutable state is in the handle,
  * the time limit and one volatile flag.
  */
 final class TaskHold {
-  private static final Logger log = LoggerFactory.getLogger(TaskHold.class);
+  private static final Log log = Log.of(TaskHold.class);
 
   private final MutexHandle held;
   private final MinimumHoldTimes minimumHoldTimes;

@@ -1,17 +1,16 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs tasks and timers on the listener's thread, which owns all of the agent's state. */
 final class Loop implements Executor {
-  private static final Logger log = LoggerFactory.getLogger(Loop.class);
+  private static final Log log = Log.of(Loop.class);
 
   private final Scheduler scheduler;
   private volatile @Nullable Executor thread;

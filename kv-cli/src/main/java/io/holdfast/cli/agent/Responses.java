@@ -6,14 +6,13 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.http.Answer;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Formats the agent's complete responses. */
 final class Responses {
-  private static final Logger log = LoggerFactory.getLogger(Responses.class);
+  private static final Log log = Log.of(Responses.class);
 
   private Responses() {}
 

@@ -2,16 +2,15 @@ package io.holdfast.cli.server;
 
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.node.HoldfastNode;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reloads users and certificates atomically; after an error nothing changes. Thread-safe. */
 final class ConfigReloader implements Runnable {
-  private static final Logger log = LoggerFactory.getLogger(ConfigReloader.class);
+  private static final Log log = Log.of(ConfigReloader.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** A failure can end without a change to a known file, as when a missing include appears. */

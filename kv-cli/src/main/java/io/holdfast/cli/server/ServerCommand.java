@@ -12,6 +12,7 @@ import io.holdfast.cli.support.LogLevel;
 import io.holdfast.cli.support.SizeConverter;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.cluster.JoinRequiredException;
@@ -23,8 +24,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -315,7 +314,7 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   private static void warn(ServerConfig config) {
-    Logger log = LoggerFactory.getLogger(ServerCommand.class);
+    Log log = Log.of(ServerCommand.class);
     config.warnings().forEach(log::warn);
   }
 
@@ -395,8 +394,7 @@ public final class ServerCommand implements Callable<Integer> {
   /** A thread that ran out of memory may have taken a timer or an event loop with it. */
   private static void threadDied(Thread thread, Throwable failure, Path data) {
     try {
-      LoggerFactory.getLogger(ServerCommand.class)
-          .error("Thread {} died", thread.getName(), failure);
+      Log.of(ServerCommand.class).error("Thread {} died", thread.getName(), failure);
     } finally {
       if (failure instanceof OutOfMemoryError) {
         halt(failure, data);

@@ -1,9 +1,8 @@
 package io.holdfast.cli.server;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles SIGHUP, which triggers a configuration reload. A signal that arrives before the action is
@@ -48,7 +47,7 @@ final class SighupHandler {
   void onSignal(Runnable what) {
     if (ignored) {
       // Not a static field, because this class is loaded before the log level is set.
-      Logger log = LoggerFactory.getLogger(SighupHandler.class);
+      Log log = Log.of(SighupHandler.class);
       log.warn(
           "SIGHUP is ignored because the parent process disabled it, as nohup does;"
               + " reloading users and certificates requires a restart");

@@ -4,6 +4,7 @@ import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.MeterSet;
+import io.holdfast.kv.internal.logging.Log;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the number of problems of each kind. Only reading a gauge starts a check, and at most
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class ProblemGauges {
-  private static final Logger log = LoggerFactory.getLogger(ProblemGauges.class);
+  private static final Log log = Log.of(ProblemGauges.class);
 
   /** A result serves all gauges of a scrape. */
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,13 +1,12 @@
 package io.holdfast.kv.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the work in progress, per key and in total, without blocking a thread. Tasks of one key
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * not block. A task that throws is logged and its permit is released.
  */
 public final class FairLimiter {
-  private static final Logger log = LoggerFactory.getLogger(FairLimiter.class);
+  private static final Log log = Log.of(FairLimiter.class);
 
   private final long maxPerKey;
   private final long maxTotal;

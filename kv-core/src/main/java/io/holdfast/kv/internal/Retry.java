@@ -2,6 +2,7 @@ package io.holdfast.kv.internal;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
@@ -9,12 +10,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Paces and logs the consecutive failures of one operation. Not thread-safe. */
 public final class Retry {
-  private static final Logger log = LoggerFactory.getLogger(Retry.class);
+  private static final Log log = Log.of(Retry.class);
 
   /** Keeps a long outage from flooding the log. */
   private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -58,14 +57,13 @@ public final class Retry {
     if (++failures == 1 || now - loggedNanos >= LOG_INTERVAL_NANOS) {
       loggedNanos = now;
       Throwable cause = Waiting.causeOf(error);
-      log.atWarn()
-          .setCause(cause instanceof HoldfastException ? null : cause)
-          .log(
-              "{} (attempt {}); retrying in {}: {}",
-              problem,
-              failures,
-              DurationText.display(pause),
-              cause.getMessage());
+      String text = "{} (attempt {}); retrying in {}: {}";
+      String delay = DurationText.display(pause);
+      if (cause instanceof HoldfastException) {
+        log.warn(text, problem, failures, delay, cause.getMessage());
+      } else {
+        log.warn(text, problem, failures, delay, cause.getMessage(), cause);
+      }
     }
     return pause;
   }

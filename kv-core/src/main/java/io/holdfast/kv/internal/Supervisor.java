@@ -1,5 +1,6 @@
 package io.holdfast.kv.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -12,8 +13,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings a client back after an {@link Error} has ended one of its tasks half way, as a full heap
@@ -39,7 +38,7 @@ public final class Supervisor {
     void check();
   }
 
-  private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
+  private static final Log log = Log.of(Supervisor.class);
 
   private final String name;
   private final Scheduler unsupervised;

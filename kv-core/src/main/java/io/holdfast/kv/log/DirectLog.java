@@ -9,13 +9,12 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A non-persistent, single-process log that applies each command as its own entry. Thread-safe.
@@ -29,7 +28,7 @@ public final class DirectLog implements CommandLog {
 
   private static final long TERM = 1;
 
-  private static final Logger log = LoggerFactory.getLogger(DirectLog.class);
+  private static final Log log = Log.of(DirectLog.class);
 
   private final Scheduler scheduler;
   private final Combiner applying;

@@ -1,12 +1,11 @@
 package io.holdfast.kv.store;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lock-free executor for user callbacks. A burst of tasks shares a few threads, yet a blocking
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * task that has others behind it.
  */
 final class CallbackExecutor implements Executor {
-  private static final Logger log = LoggerFactory.getLogger(CallbackExecutor.class);
+  private static final Log log = Log.of(CallbackExecutor.class);
 
   private final Executor threads;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

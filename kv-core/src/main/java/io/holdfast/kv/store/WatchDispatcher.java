@@ -7,6 +7,7 @@ import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
@@ -17,8 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers entries from a cursor to a listener, one batch per task, until the cursor is caught up
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class WatchDispatcher implements Watch {
   private static final int ENTRIES_PER_TURN = 256;
 
-  private static final Logger log = LoggerFactory.getLogger(WatchDispatcher.class);
+  private static final Log log = Log.of(WatchDispatcher.class);
 
   private final String bucket;
   private final StoreView view;

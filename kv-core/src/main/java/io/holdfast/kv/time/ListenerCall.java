@@ -1,9 +1,8 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Invokes user listeners on the calling thread. Exceptions and errors are logged instead of
@@ -13,7 +12,7 @@ public final class ListenerCall {
   /** Calls that take longer than this are logged. */
   public static final Duration SLOW = Duration.ofSeconds(1);
 
-  private static final Logger log = LoggerFactory.getLogger(ListenerCall.class);
+  private static final Log log = Log.of(ListenerCall.class);
 
   private final String source;
   private final Clock clock;

@@ -1,5 +1,6 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -7,8 +8,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lock-free serial executor. Tasks run in FIFO order on another executor, with a happens-before
@@ -26,7 +25,7 @@ public final class Mailbox implements Executor {
   private static final int DISPATCHED = 1;
   private static final int RUNNING = 2;
 
-  private static final Logger log = LoggerFactory.getLogger(Mailbox.class);
+  private static final Log log = Log.of(Mailbox.class);
 
   private final Executor threads;
   private final Consumer<Error> onError;

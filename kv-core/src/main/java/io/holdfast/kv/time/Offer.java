@@ -1,12 +1,11 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits a task so that it either runs or is rejected, never both. A plain executor that cannot
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * execution and rejection race to clear an atomic reference. Thread-safe.
  */
 public final class Offer {
-  private static final Logger log = LoggerFactory.getLogger(Offer.class);
+  private static final Log log = Log.of(Offer.class);
 
   /** Static because thread exhaustion affects the whole process. */
   private static final AtomicLong shortages = new AtomicLong();

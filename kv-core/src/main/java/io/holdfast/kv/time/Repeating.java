@@ -1,8 +1,7 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a task with a fixed delay until closed. Failures are counted and logged but do not cancel
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * {@link #close} returns.
  */
 public final class Repeating implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(Repeating.class);
+  private static final Log log = Log.of(Repeating.class);
 
   private final String what;
   private final Scheduler scheduler;

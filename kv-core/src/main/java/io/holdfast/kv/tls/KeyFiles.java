@@ -1,14 +1,13 @@
 package io.holdfast.kv.tls;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Caches keys and certificates and reloads them when their files change. The previous value is kept
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param <T> the immutable parsed value
  */
 public final class KeyFiles<T> {
-  private static final Logger log = LoggerFactory.getLogger(KeyFiles.class);
+  private static final Log log = Log.of(KeyFiles.class);
   private static final FileTime MISSING = FileTime.fromMillis(0);
 
   private final List<Path> files;

@@ -1,17 +1,16 @@
 package io.holdfast.kv.watch;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Buffers the republished entries of a log entry until they are all visible. Confined to the apply
  * thread, except for {@link #add} and {@link #remove}.
  */
 public final class Republishing {
-  private static final Logger log = LoggerFactory.getLogger(Republishing.class);
+  private static final Log log = Log.of(Republishing.class);
 
   private final List<RepublishListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Republication> due = new ArrayList<>();

@@ -5,13 +5,12 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.logging.Log;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A cursor over an {@link EntryTable}. One consumer reads, the apply thread signals, and any thread
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * cursor can jump directly to the signalled revision.
  */
 final class TableCursor implements Cursor, Comparable<TableCursor> {
-  private static final Logger log = LoggerFactory.getLogger(TableCursor.class);
+  private static final Log log = Log.of(TableCursor.class);
 
   private static final long READING = 0;
   private static final long ARMED = -1;

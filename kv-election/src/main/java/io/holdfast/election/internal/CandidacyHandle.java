@@ -5,6 +5,7 @@ import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Leadership;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
@@ -14,12 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The caller's handle to a {@link TermLoop}. */
 final class CandidacyHandle implements Candidacy {
-  private static final Logger log = LoggerFactory.getLogger(CandidacyHandle.class);
+  private static final Log log = Log.of(CandidacyHandle.class);
 
   private final TermLoop loop;
   private final Duration closeTimeout;

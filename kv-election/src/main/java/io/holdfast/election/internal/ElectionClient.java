@@ -4,6 +4,7 @@ import io.holdfast.election.Election;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
@@ -12,15 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements each election as a mutex whose holder is the leader and whose token is the epoch.
  * Thread-safe.
  */
 public final class ElectionClient implements Elections {
-  private static final Logger log = LoggerFactory.getLogger(ElectionClient.class);
+  private static final Log log = Log.of(ElectionClient.class);
 
   private final Locks locks;
   private final Duration closeTimeout;

@@ -5,6 +5,7 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.RunPolicy;
 import io.holdfast.kv.internal.InterruptibleTask;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Offer;
 import io.holdfast.kv.time.Scheduler;
@@ -13,15 +14,13 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a leader task during one term, repeating it if the policy says so. No run starts after
  * revocation. The backoff needs no lock because runs are sequential.
  */
 final class TaskRun implements TermRuns.Run {
-  private static final Logger log = LoggerFactory.getLogger(TaskRun.class);
+  private static final Log log = Log.of(TaskRun.class);
 
   private final LeaderTask task;
   private final RunPolicy policy;

@@ -3,19 +3,18 @@ package io.holdfast.election.internal;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only
  * the next term. Thread-safe.
  */
 final class TermCallbacks implements TermHandler {
-  private static final Logger log = LoggerFactory.getLogger(TermCallbacks.class);
+  private static final Log log = Log.of(TermCallbacks.class);
 
   private final TermListener listener;
   private final ListenerCall calls;

@@ -6,6 +6,7 @@ import io.holdfast.election.Revocation;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -19,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cycle of a candidacy: campaign, lead, stop the work, release, repeat. A request to pause or
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: all but the volatile fields are confined to its mailbox.
  */
 public final class TermLoop implements Supervisor.Client {
-  private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
+  private static final Log log = Log.of(TermLoop.class);
 
   /** The state that the application requested. */
   private enum Target {
@@ -206,8 +205,11 @@ public final class TermLoop implements Supervisor.Client {
     backoff.begin();
     leadership.keepUntilResigned();
     state = new CandidacyState.Leading(leadership.epoch());
-    log.atLevel(role().level())
-        .log("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
+    log.at(
+        role().level(),
+        "This process leads '{}' in epoch {}",
+        leadership.election(),
+        leadership.epoch());
     terms.elected(this, leadership);
     leadership.onState(now -> mailbox.run(() -> follow(leadership, now)));
   }

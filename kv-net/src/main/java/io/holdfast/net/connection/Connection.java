@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.connection.internal.InputThrottle;
@@ -16,8 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The outbound side of a client connection. Thread-safe: calls from other threads reach the event
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection implements Receiver {
-  private static final Logger log = LoggerFactory.getLogger(Connection.class);
+  private static final Log log = Log.of(Connection.class);
   private static final long LINGER_MILLIS = 500;
 
   private final int id;

@@ -2,6 +2,7 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.command.BinaryWriter;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The bounded queue of operations for one other node, with one batch in flight. A failed batch is
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * loop, outside it.
  */
 final class OutboundRoute {
-  private static final Logger log = LoggerFactory.getLogger(OutboundRoute.class);
+  private static final Log log = Log.of(OutboundRoute.class);
   private static final long MAX_BYTES = 32L << 20;
   private static final int BATCH_BYTES = 512 << 10;
   private static final int OPERATION_BYTES = 128;

@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.connection.internal.PauseDetector;
 import io.holdfast.net.protocol.ClientFrame;
 import io.netty.channel.ChannelHandlerContext;
@@ -7,15 +8,13 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The last inbound handler. Passes frames to the {@link ClientSession} and channel events to the
  * {@link Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
  */
 final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
-  private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
+  private static final Log log = Log.of(SessionHandler.class);
 
   private final Connection connection;
   private final ClientSession session;

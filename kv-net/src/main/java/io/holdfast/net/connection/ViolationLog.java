@@ -1,19 +1,18 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs protocol violations at most once per second, so that a hostile client cannot fill the disk,
  * and counts the suppressed ones. Never logs client input. Thread-safe and lock-free.
  */
 final class ViolationLog {
-  private static final Logger log = LoggerFactory.getLogger(ViolationLog.class);
+  private static final Log log = Log.of(ViolationLog.class);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());

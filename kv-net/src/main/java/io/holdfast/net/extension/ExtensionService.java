@@ -6,6 +6,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.access.internal.AuditLog;
@@ -20,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the wire extension from a local store. Thread-safe and non-blocking.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * are built on the apply thread. Listings and large replies are encoded on {@code readers}.
  */
 public final class ExtensionService implements RequestService {
-  private static final Logger log = LoggerFactory.getLogger(ExtensionService.class);
+  private static final Log log = Log.of(ExtensionService.class);
 
   private final LocalStore store;
   private final TransactionHandler writes;

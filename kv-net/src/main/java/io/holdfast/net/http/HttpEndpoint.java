@@ -1,5 +1,6 @@
 package io.holdfast.net.http;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.http.internal.HttpListener;
 import io.holdfast.net.tls.ServerTls;
@@ -10,8 +11,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A read-only HTTP server with bounded resources (guarantee G44). It accepts one {@code GET} or
@@ -22,7 +21,7 @@ public final class HttpEndpoint implements AutoCloseable {
   /** The connection limit. Further connections receive status 503 and are closed. */
   public static final int MAX_CONNECTIONS = 64;
 
-  private static final Logger log = LoggerFactory.getLogger(HttpEndpoint.class);
+  private static final Log log = Log.of(HttpEndpoint.class);
 
   private final HttpListener listener;
   private final String scheme;

@@ -2,6 +2,7 @@ package io.holdfast.net.http;
 
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.http.internal.HttpMessages;
 import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.net.http.internal.RequestPage;
@@ -20,8 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Responds to one request and closes the connection. The connection's lifetime is limited, so a
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PageHandler extends SimpleChannelInboundHandler<Object> {
-  private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
+  private static final Log log = Log.of(PageHandler.class);
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
   private final Map<String, Page> pages;

@@ -4,6 +4,7 @@ import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.watch.QuotaSource;
@@ -42,8 +43,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves a store over the NATS protocol. Supports the JetStream API for key/value buckets, and
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>The server does not own the store. Close the server first, then the store.
  */
 public final class NatsServer implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
+  private static final Log log = Log.of(NatsServer.class);
   private static final long CLOSE_SECONDS = 2;
   private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int BACKLOG = 1024;

@@ -1,6 +1,7 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -8,15 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the cluster status repeatedly, from the first subscription until the scheduler closes.
  * Listeners are called one at a time and must not block.
  */
 public final class ClusterStatusPoller {
-  private static final Logger log = LoggerFactory.getLogger(ClusterStatusPoller.class);
+  private static final Log log = Log.of(ClusterStatusPoller.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** A node serves clients as soon as it has a leader, and must then name its peers to them. */

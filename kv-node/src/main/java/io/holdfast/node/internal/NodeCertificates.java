@@ -2,6 +2,7 @@ package io.holdfast.node.internal;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.tls.PemFiles;
@@ -21,15 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads a node's certificate files, and reports when the certificates in use expire. Changes are
  * synchronized; readers see an immutable value and never block.
  */
 public final class NodeCertificates implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(NodeCertificates.class);
+  private static final Log log = Log.of(NodeCertificates.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration REMINDER = Duration.ofDays(1);
 

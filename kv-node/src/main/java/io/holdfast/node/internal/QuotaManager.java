@@ -6,6 +6,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the default quota in line with the nodes' heaps and applies a configured one (guarantee
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * polling state is confined to one task at a time.
  */
 public final class QuotaManager implements QuotaControl {
-  private static final Logger log = LoggerFactory.getLogger(QuotaManager.class);
+  private static final Log log = Log.of(QuotaManager.class);
 
   /**
    * Taking or installing a snapshot can hold the state twice. Buffers and garbage need the rest.

@@ -6,6 +6,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -16,12 +17,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements cluster administration on one node. Thread-safe. */
 public final class Cluster implements ClusterControl {
-  private static final Logger logger = LoggerFactory.getLogger(Cluster.class);
+  private static final Log logger = Log.of(Cluster.class);
 
   private final String directories;
   private final Supplier<String> id;

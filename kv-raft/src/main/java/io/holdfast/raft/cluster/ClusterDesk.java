@@ -5,6 +5,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.internal.Release;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -12,12 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Handles membership and health requests from peers. Thread-safe. */
 public final class ClusterDesk {
-  private static final Logger logger = LoggerFactory.getLogger(ClusterDesk.class);
+  private static final Log logger = Log.of(ClusterDesk.class);
 
   private final ClusterLog log;
   private final MemberListUpdater edits;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.cluster;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.util.Comparator;
@@ -8,15 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership away from a full disk (guarantee G15). Nodes being removed do not count
  * because they may be stopped at any time. Calls to {@link #poll} must not overlap.
  */
 final class DiskLeaderTransfer {
-  private static final Logger logger = LoggerFactory.getLogger(DiskLeaderTransfer.class);
+  private static final Log logger = Log.of(DiskLeaderTransfer.class);
 
   /** In polls, at five per second. The delay lets a snapshot free space. */
   private static final int FULL_POLLS = 5;

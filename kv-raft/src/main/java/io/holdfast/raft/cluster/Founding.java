@@ -3,6 +3,7 @@ package io.holdfast.raft.cluster;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.Birth.Agreed;
 import io.holdfast.raft.cluster.Birth.Awaited;
 import io.holdfast.raft.cluster.Birth.Begun;
@@ -15,8 +16,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Bootstraps a cluster by having its initial members agree on their directory IDs before any vote.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. State is persisted under the monitor, which {@link #told} does not need.
  */
 public final class Founding implements Belonging {
-  private static final Logger logger = LoggerFactory.getLogger(Founding.class);
+  private static final Log logger = Log.of(Founding.class);
   private static final Verdict NOT_BEGUN = new NotBegun();
 
   private final int self;

@@ -1,6 +1,7 @@
 package io.holdfast.raft.cluster;
 
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Voters;
 import java.net.InetSocketAddress;
@@ -12,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the Raft configuration with the member list, one step at a time. The leader changes
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * {@link #poll} must not overlap.
  */
 final class Reconciler {
-  private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
+  private static final Log logger = Log.of(Reconciler.class);
 
   private final AddressBook book;
   private final ClusterLog log;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.cluster;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.util.Comparator;
@@ -8,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a leader with a slow disk step down (guarantee G33). It sends nothing more in its term, and
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * reads the log. Calls to {@link #poll} must not overlap.
  */
 final class SlowDiskStepDown {
-  private static final Logger logger = LoggerFactory.getLogger(SlowDiskStepDown.class);
+  private static final Log logger = Log.of(SlowDiskStepDown.class);
 
   /** Right after a process pause, a single poll can find a sync that only seems slow. */
   private static final int SLOW_POLLS = 2;

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.engine.internal.jraft.ElectionTimes;
@@ -39,15 +40,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A consensus group run by JRaft. Thread-safe. JRaft shares some daemon thread pools across the
  * JVM, and they outlive the group.
  */
 public final class EngineGroup implements ConsensusGroup {
-  private static final Logger logger = LoggerFactory.getLogger(EngineGroup.class);
+  private static final Log logger = Log.of(EngineGroup.class);
   private static final String NODE_CLASS = "com.alipay.sofa.jraft.core.NodeImpl";
 
   /** Bounds {@link #close}, since a hung disk can block a JRaft thread forever. */

@@ -2,6 +2,7 @@ package io.holdfast.raft.engine;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.storage.DiskFullException;
 import java.io.IOException;
@@ -12,15 +13,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delegates to a replica and records the first fatal failure, because JRaft does not report why
  * startup failed.
  */
 final class FailureRecordingReplica implements Replica {
-  private static final Logger logger = LoggerFactory.getLogger(FailureRecordingReplica.class);
+  private static final Log logger = Log.of(FailureRecordingReplica.class);
 
   private final Replica replica;
   private final AtomicReference<@Nullable HoldfastException> firstCause = new AtomicReference<>();

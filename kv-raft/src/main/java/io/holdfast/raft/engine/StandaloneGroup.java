@@ -4,6 +4,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.internal.GuardedLog;
 import io.holdfast.raft.engine.internal.LogEntryCodec;
@@ -21,8 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group whose only voter has always been this node, so a local sync is a quorum. One thread
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Mutable state is confined to {@link #thread}.
  */
 final class StandaloneGroup implements ConsensusGroup {
-  private static final Logger logger = LoggerFactory.getLogger(StandaloneGroup.class);
+  private static final Log logger = Log.of(StandaloneGroup.class);
 
   /** Bounds {@link #close}, since a hung disk can block the thread forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);

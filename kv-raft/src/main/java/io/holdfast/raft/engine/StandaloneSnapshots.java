@@ -1,6 +1,7 @@
 package io.holdfast.raft.engine;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.internal.GuardedLog;
 import io.holdfast.raft.engine.internal.PeerIds;
@@ -14,15 +15,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots and compacts the log for a standalone group. State is captured on the group's
  * thread and written in the background, one snapshot at a time. Only {@link #saving} is shared.
  */
 final class StandaloneSnapshots {
-  private static final Logger logger = LoggerFactory.getLogger(StandaloneSnapshots.class);
+  private static final Log logger = Log.of(StandaloneSnapshots.class);
 
   private final Member self;
   private final GroupStorage storage;

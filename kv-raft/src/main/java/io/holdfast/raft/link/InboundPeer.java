@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Offer;
 import io.netty.channel.Channel;
@@ -15,8 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An incoming peer connection. Requests are accepted only after the handshake has verified the
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
-  private static final Logger logger = LoggerFactory.getLogger(InboundPeer.class);
+  private static final Log logger = Log.of(InboundPeer.class);
 
   private final LinkOptions options;
   private final Supplier<@Nullable PeerRequests> requests;

@@ -5,6 +5,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.CertifiedKey;
 import io.holdfast.kv.internal.SecretFiles;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -25,8 +26,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides mutual TLS for peer connections (guarantee G42). A connection uses the certificates that
@@ -36,7 +35,7 @@ public final class LinkTls {
   /** The handshake timeout, which allows for key generation on a busy machine. */
   static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
-  private static final Logger logger = LoggerFactory.getLogger(LinkTls.class);
+  private static final Log logger = Log.of(LinkTls.class);
   private static final int MAX_FLIGHTS = 8;
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -24,8 +25,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state
@@ -66,7 +65,7 @@ final class OutboundConnection {
     }
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(OutboundConnection.class);
+  private static final Log logger = Log.of(OutboundConnection.class);
 
   private static final Duration TICK = Duration.ofMillis(200);
 

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Offer;
 import io.netty.bootstrap.Bootstrap;
@@ -17,8 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains two connections to a peer: one for urgent requests (see {@link RequestPriority}) and
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks run unless the loop is closed
 final class OutboundPeer implements OutboundConnection.Owner {
-  private static final Logger logger = LoggerFactory.getLogger(OutboundPeer.class);
+  private static final Log logger = Log.of(OutboundPeer.class);
 
   /** The last logged connection state, which suppresses repeated messages. */
   private enum State {

@@ -1,18 +1,17 @@
 package io.holdfast.raft.link;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.net.SocketAddress;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs each distinct peer rejection once a minute, since peers retry every second. Thread-safe,
  * although a race may log a duplicate.
  */
 final class RejectionLog {
-  private static final Logger logger = LoggerFactory.getLogger(RejectionLog.class);
+  private static final Log logger = Log.of(RejectionLog.class);
   private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** Bounds memory, since unknown peers can send arbitrary names. */

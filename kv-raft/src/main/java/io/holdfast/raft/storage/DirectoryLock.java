@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An exclusive lock on a data directory, across and within processes. The operating system releases
@@ -26,7 +25,7 @@ final class DirectoryLock implements AutoCloseable {
   static final String NAME = "lock";
   static final String HOLDER = "holder";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
+  private static final Log LOG = Log.of(DirectoryLock.class);
 
   private final Path holder;
   private final FileChannel channel;

@@ -1,12 +1,11 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import io.holdfast.raft.storage.internal.FaultLatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores a summary of a cluster node's committed terms. It lies beside the vote file, where the
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 public final class HistoryFile {
-  private static final Logger logger = LoggerFactory.getLogger(HistoryFile.class);
+  private static final Log logger = Log.of(HistoryFile.class);
   private static final long MAGIC = 0x686F6C64_68697374L; // "holdhist"
   private static final int VERSION = 1;
 

@@ -2,10 +2,9 @@ package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A background thread that preallocates segments, marks the last batch durable when idle and syncs
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Non-volatile fields are confined to it.
  */
 final class LogMaintainer implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogMaintainer.class);
+  private static final Log LOG = Log.of(LogMaintainer.class);
   private static final long POSITION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int TICKS_PER_SYNC = 10;
   private static final int TICKS_BETWEEN_ATTEMPTS = 100;

@@ -1,13 +1,12 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import io.holdfast.raft.storage.internal.FaultLatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Caches the member list so that a restarted node can find its peers before replaying the log. If
@@ -17,7 +16,7 @@ public final class PeersFile {
   static final String NAME = "peers";
   static final String TEMPORARY = NAME + AtomicFile.TEMPORARY;
 
-  private static final Logger logger = LoggerFactory.getLogger(PeersFile.class);
+  private static final Log logger = Log.of(PeersFile.class);
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"
   private static final int VERSION = 1;
 

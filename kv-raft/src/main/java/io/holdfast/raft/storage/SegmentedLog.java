@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.internal.FaultLatch;
 import io.holdfast.raft.storage.internal.FileScrub;
 import io.holdfast.raft.storage.internal.segment.FrameEncoder;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The on-disk Raft log: consecutive records in preallocated segments, with one sync per batch
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * {@link StorageScope#onFault} is notified before the first failing call returns.
  */
 public final class SegmentedLog implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+  private static final Log LOG = Log.of(SegmentedLog.class);
 
   private final Path folder;
   private final LogOptions options;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
@@ -7,12 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A durable snapshot file that is open for reading. Thread-safe. */
 final class SnapshotFile implements Snapshot {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
+  private static final Log LOG = Log.of(SnapshotFile.class);
 
   private final Path path;
   private final DiskFile file;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
 import io.holdfast.raft.storage.internal.AtomicFile;
@@ -14,15 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably
  * renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
  */
 public final class SnapshotFolder implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
+  private static final Log LOG = Log.of(SnapshotFolder.class);
   static final String DRAFT = "draft" + AtomicFile.TEMPORARY;
 
   private final Path folder;

@@ -1,15 +1,14 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.internal.FileScrub;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Verifies the latest snapshot, ignoring errors if it is replaced meanwhile. Not thread-safe. */
 final class SnapshotScrub implements FileScrub {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrub.class);
+  private static final Log LOG = Log.of(SnapshotScrub.class);
 
   private final SnapshotFolder folder;
   private final StorageScope scope;

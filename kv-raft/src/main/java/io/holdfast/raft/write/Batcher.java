@@ -6,6 +6,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
@@ -20,8 +21,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements group commit: commands collect in an open batch while the previous one is being
@@ -44,7 +43,7 @@ final class Batcher {
     void accept(Batch batch);
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(Batcher.class);
+  private static final Log logger = Log.of(Batcher.class);
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition settled = lock.newCondition();

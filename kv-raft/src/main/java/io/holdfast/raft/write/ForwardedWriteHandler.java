@@ -5,6 +5,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.write.ForwardCodec.Reply;
 import io.holdfast.raft.write.ForwardCodec.Request;
 import java.util.LinkedHashMap;
@@ -14,8 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles forwarded batches on the leader. Within a term, each batch is appended at most once and
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Proposing under the monitor preserves the order.
  */
 final class ForwardedWriteHandler {
-  private static final Logger logger = LoggerFactory.getLogger(ForwardedWriteHandler.class);
+  private static final Log logger = Log.of(ForwardedWriteHandler.class);
 
   /** The maximum number of follower process instances tracked for deduplication. */
   private static final int MAX_RUNS = 1024;

@@ -3,16 +3,15 @@ package io.holdfast.raft.write;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.CommandBatch;
 import io.holdfast.kv.command.CommandCodec;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Proposal;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Timestamps, encodes and proposes batches on the leader. Thread-safe. */
 final class Proposer {
-  private static final Logger logger = LoggerFactory.getLogger(Proposer.class);
+  private static final Log logger = Log.of(Proposer.class);
 
   private final LeaseClock clock;
   private final Batcher batcher;

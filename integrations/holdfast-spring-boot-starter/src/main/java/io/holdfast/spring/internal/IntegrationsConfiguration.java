@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal;
 
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.shedlock.HoldfastLockProvider;
@@ -11,8 +12,6 @@ import io.holdfast.spring.internal.method.ApplicationLeader;
 import io.holdfast.spring.internal.registry.MutexLockRegistry;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -82,7 +81,7 @@ class IntegrationsConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(RefreshScope.class)
   static class SpringCloud {
-    private static final Logger log = LoggerFactory.getLogger(SpringCloud.class);
+    private static final Log log = Log.of(SpringCloud.class);
 
     private final ApplicationContext context;
 

@@ -1,13 +1,12 @@
 package io.holdfast.spring.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -18,7 +17,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
  */
 record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
     implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
-  private static final Logger log = LoggerFactory.getLogger(LockDrain.class);
+  private static final Log log = Log.of(LockDrain.class);
 
   @Override
   public void initialize(ListableBeanFactory beans) {}

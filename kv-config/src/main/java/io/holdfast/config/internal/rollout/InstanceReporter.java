@@ -9,6 +9,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Repeating;
@@ -21,8 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes an instance's report while the instance is alive. It polls for changes, so that a burst
@@ -36,7 +35,7 @@ public final class InstanceReporter {
   private static final Duration KEEP_ALIVE = InstanceReports.TTL.dividedBy(3);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-  private static final Logger log = LoggerFactory.getLogger(InstanceReporter.class);
+  private static final Log log = Log.of(InstanceReporter.class);
 
   private final BucketOpener opener;
   private final String instance;

@@ -6,19 +6,18 @@ import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Overlays the staged change on a snapshot if this instance is in its audience, and always hides
  * the reserved key. Not thread-safe.
  */
 public final class StagedOverlay {
-  private static final Logger log = LoggerFactory.getLogger(StagedOverlay.class);
+  private static final Log log = Log.of(StagedOverlay.class);
 
   private final @Nullable Instance instance;
   private final KeyFilter followed;

@@ -8,12 +8,11 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -24,7 +23,7 @@ import org.slf4j.event.Level;
  * CancellationSlot} closes it. A failed watch is restarted after a delay.
  */
 public final class CacheInvalidator implements WatchListener {
-  private static final Logger logger = LoggerFactory.getLogger(CacheInvalidator.class);
+  private static final Log logger = Log.of(CacheInvalidator.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Bucket bucket;
@@ -78,12 +77,11 @@ public final class CacheInvalidator implements WatchListener {
     boolean wasActive = active;
     active = false;
     if (!(why instanceof StoreClosedException) && !watch.isClosed()) {
-      logger
-          .atLevel(wasActive ? Level.WARN : Level.DEBUG)
-          .log(
-              "Caching of bucket '{}' is disabled until its watch is restored: {}",
-              bucket.name(),
-              why.getMessage());
+      logger.at(
+          wasActive ? Level.WARN : Level.DEBUG,
+          "Caching of bucket '{}' is disabled until its watch is restored: {}",
+          bucket.name(),
+          why.getMessage());
       scheduler.schedule(RETRY_DELAY, this::start);
     }
   }

@@ -9,6 +9,7 @@ import io.holdfast.config.internal.binding.ValueReader;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
@@ -19,15 +20,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The decoded state and listeners of one bound value. {@link #update} is called by one thread at a
  * time; readers see an immutable state through a volatile field.
  */
 final class BoundValue<T> implements ConfigValue<T> {
-  private static final Logger log = LoggerFactory.getLogger(BoundValue.class);
+  private static final Log log = Log.of(BoundValue.class);
 
   private final ValueReader<T> reader;
   private final ConfigListener events;

@@ -21,6 +21,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -34,8 +35,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements a view as an immutable snapshot that each change replaces with one volatile write.
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DefaultConfigView
     implements ConfigView, BucketMirror.Listener, Supervisor.Client {
-  private static final Logger log = LoggerFactory.getLogger(DefaultConfigView.class);
+  private static final Log log = Log.of(DefaultConfigView.class);
 
   private final BucketOpener opener;
   private final Supervisor supervisor;

@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.command.BinaryReader;
 import io.holdfast.kv.command.BinaryWriter;
+import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,8 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A file with the last known configuration, for starting while the store is unreachable. It is
@@ -37,7 +36,7 @@ final class LocalCopy {
   /** "HFC" followed by the format version. */
   private static final int MAGIC = 0x48464302;
 
-  private static final Logger log = LoggerFactory.getLogger(LocalCopy.class);
+  private static final Log log = Log.of(LocalCopy.class);
 
   private final Path file;
   private final String bucket;

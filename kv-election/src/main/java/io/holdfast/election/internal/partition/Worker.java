@@ -11,6 +11,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.CallerContext;
@@ -30,8 +31,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Follows its stored share: it campaigns for the mutex of each partition in it, and closes the
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: state changes only in the mailbox.
  */
 public final class Worker implements PartitionWorker, Supervisor.Client {
-  private static final Logger log = LoggerFactory.getLogger(Worker.class);
+  private static final Log log = Log.of(Worker.class);
 
   private final PartitionClient client;
   private final WorkerContext context;

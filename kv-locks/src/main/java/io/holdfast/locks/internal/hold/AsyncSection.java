@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Futures;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
@@ -13,8 +14,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs an asynchronous task under a hold that it owns from the grant to the release. Thread-safe:
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param <T> the result type
  */
 public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
-  private static final Logger log = LoggerFactory.getLogger(AsyncSection.class);
+  private static final Log log = Log.of(AsyncSection.class);
 
   private final Function<? super H, ? extends CompletionStage<T>> task;
   private final CompletableFuture<T> result = new CompletableFuture<>();

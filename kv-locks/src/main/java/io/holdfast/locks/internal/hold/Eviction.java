@@ -10,6 +10,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.Update;
@@ -17,12 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Forcibly removes the lock entry that has a given token. */
 public final class Eviction {
-  private static final Logger log = LoggerFactory.getLogger(Eviction.class);
+  private static final Log log = Log.of(Eviction.class);
 
   private final Session session;
   private final Function<Entry, Operation> release;

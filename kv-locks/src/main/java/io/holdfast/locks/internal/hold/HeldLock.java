@@ -5,6 +5,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
@@ -31,15 +32,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase},
  * {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
  */
 public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
-  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
+  private static final Log log = Log.of(HeldLock.class);
 
   private final HoldRegistry registry;
   private final Session session;

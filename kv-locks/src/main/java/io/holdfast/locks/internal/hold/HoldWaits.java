@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.ReleaseOutcome;
 import java.time.Duration;
@@ -8,12 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Bounded waits for a hold, which also work on an interrupted thread. */
 public final class HoldWaits {
-  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
+  private static final Log log = Log.of(HeldLock.class);
 
   private HoldWaits() {}
 

@@ -7,6 +7,7 @@ import io.holdfast.kv.LeaseGoneException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.LockLayout.Purpose;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.LossReason;
@@ -25,8 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one member in its group. Mutable state is confined to the session's mailbox.
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * observers see no change if the store still had it. On plain NATS the key itself is the lease.
  */
 final class GroupMember implements Group.Membership, LeaseClient.Activity {
-  private static final Logger log = LoggerFactory.getLogger(GroupMember.class);
+  private static final Log log = Log.of(GroupMember.class);
 
   /** Bounds the memory while leases are lost faster than the member can rejoin. */
   private static final int MAX_FORMER_LEASES = 4;
@@ -362,9 +361,11 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   /** Retries a step, unless its lease has been replaced by then. */
   private void retry(SessionLease lease, Runnable step, Throwable error) {
     if (!stopped) {
-      log.atLevel(
-              Session.isRetryable(error) ? org.slf4j.event.Level.DEBUG : org.slf4j.event.Level.WARN)
-          .log("Cannot join group '{}', retrying: {}", keys.name(), error.getMessage());
+      log.at(
+          Session.isRetryable(error) ? org.slf4j.event.Level.DEBUG : org.slf4j.event.Level.WARN,
+          "Cannot join group '{}', retrying: {}",
+          keys.name(),
+          error.getMessage());
       session.afterUnlessClosed(
           backoff.next(),
           () -> {

@@ -6,6 +6,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -28,15 +29,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the changes of a group to an observer, and reopens the watch when it fails. All state but
  * {@code closed} and {@code batch} is confined to the session's mailbox.
  */
 final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWatch.Listener {
-  private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
+  private static final Log log = Log.of(GroupWatch.class);
   private static final int POLLS_PER_TTL = 5;
 
   /** Members need one TTL to notice a loss, and after a restore the lock delay takes another. */

@@ -5,6 +5,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.LockLayout.Purpose;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Lease;
@@ -24,12 +25,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Grants leases and manages their shutdown. Mutable state is confined to the session's mailbox. */
 public final class LeaseClient implements Leases {
-  private static final Logger log = LoggerFactory.getLogger(LeaseClient.class);
+  private static final Log log = Log.of(LeaseClient.class);
   private static final Duration MIN_TTL = Duration.ofMillis(100);
   private static final Duration MAX_TTL = Duration.ofDays(1);
 

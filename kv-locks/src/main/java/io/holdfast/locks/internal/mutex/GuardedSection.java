@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.mutex;
 
 import io.holdfast.kv.internal.InterruptibleTask;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.GuardedTask;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
@@ -10,12 +11,10 @@ import io.holdfast.locks.internal.hold.HoldWaits;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs a task on the calling thread, and interrupts it if the lock is lost. */
 public final class GuardedSection {
-  private static final Logger log = LoggerFactory.getLogger(GuardedSection.class);
+  private static final Log log = Log.of(GuardedSection.class);
 
   private final MutexHandle held;
   private final Duration doubtTimeout;

@@ -1,18 +1,17 @@
 package io.holdfast.locks.internal.mutex;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports a thread that waits long for a mutex of a multi-lock that it acquired. The wait cannot be
  * refused, because another thread may be about to release the multi-lock.
  */
 final class SelfWaitWarning {
-  private static final Logger log = LoggerFactory.getLogger(SelfWaitWarning.class);
+  private static final Log log = Log.of(SelfWaitWarning.class);
   private static final Duration DELAY = Duration.ofSeconds(5);
 
   private SelfWaitWarning() {}

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -13,8 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns once about each other application that is found to hold one of this application's lock
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class NameCollisions {
-  private static final Logger log = LoggerFactory.getLogger(NameCollisions.class);
+  private static final Log log = Log.of(NameCollisions.class);
 
   /** Bounds both the names that are checked in one period and the warnings. */
   private static final int MAX_NAMES = 100;

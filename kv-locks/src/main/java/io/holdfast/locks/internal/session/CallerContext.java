@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.LocksOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -8,8 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Propagates the calling thread's context to callbacks.
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param wrapper see {@link LocksOptions#context}
  */
 public record CallerContext(UnaryOperator<Runnable> wrapper) {
-  private static final Logger log = LoggerFactory.getLogger(CallerContext.class);
+  private static final Log log = Log.of(CallerContext.class);
 
   /** Propagates nothing. */
   public static final CallerContext NONE = new CallerContext(task -> task);

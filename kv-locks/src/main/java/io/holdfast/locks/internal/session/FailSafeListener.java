@@ -1,15 +1,14 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.LossReason;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Isolates lock operations from failures in a metrics listener. Logs the first failure. */
 final class FailSafeListener implements LockListener {
-  private static final Logger log = LoggerFactory.getLogger(FailSafeListener.class);
+  private static final Log log = Log.of(FailSafeListener.class);
 
   private final LockListener listener;
   private final AtomicBoolean failed = new AtomicBoolean();

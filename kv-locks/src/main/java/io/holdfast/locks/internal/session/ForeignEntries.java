@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
@@ -9,8 +10,6 @@ import io.holdfast.locks.internal.protocol.MutexWrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until
@@ -23,7 +22,7 @@ public final class ForeignEntries {
 
   private static final int TICKETS_PER_CHECK = 8;
 
-  private static final Logger log = LoggerFactory.getLogger(ForeignEntries.class);
+  private static final Log log = Log.of(ForeignEntries.class);
 
   private final Session session;
 

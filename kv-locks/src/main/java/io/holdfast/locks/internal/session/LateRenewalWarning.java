@@ -1,10 +1,9 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns about a client's late renewals at most once a second. A backlog makes thousands of leases
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LateRenewalWarning {
   // Applications may have configured this logger by name.
-  private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
+  private static final Log log = Log.of(SessionLease.class);
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Clock clock;

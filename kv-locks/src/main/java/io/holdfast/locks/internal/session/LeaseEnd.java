@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.protocol.LeasedKey;
@@ -10,12 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Removes a lease from the store after its term. Confined to the session's mailbox. */
 final class LeaseEnd {
-  private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
+  private static final Log log = Log.of(SessionLease.class);
   private static final int MAX_DELETE_ATTEMPTS = 10;
 
   /** When the lease is deleted. */

@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LossReason;
@@ -13,8 +14,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * except for {@link #inDoubt}.
  */
 final class LeaseRenewal {
-  private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
+  private static final Log log = Log.of(LeaseRenewal.class);
 
   private final Session session;
   private final LeasedKey record;

@@ -9,6 +9,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.StorageKind;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
@@ -17,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries,
@@ -40,7 +39,7 @@ public final class LockBucket {
   /** The NATS errors for too few servers, no cluster, and no account limits for a replica count. */
   private static final List<Integer> TOO_MANY_REPLICAS = List.of(10005, 10074, 10120);
 
-  private static final Logger log = LoggerFactory.getLogger(LockBucket.class);
+  private static final Log log = Log.of(LockBucket.class);
 
   private LockBucket() {}
 

@@ -8,6 +8,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
@@ -28,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -38,7 +37,7 @@ import org.slf4j.event.Level;
  * may call {@link #term}, {@link #alive} and {@link #status}.
  */
 public final class SessionLease {
-  private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
+  private static final Log log = Log.of(SessionLease.class);
 
   private enum Phase {
     CREATING,
@@ -405,8 +404,11 @@ public final class SessionLease {
       log.debug("Lease {} has expired, because it was not kept alive", record.key());
     } else {
       // Each lost hold logs its own warning.
-      log.atLevel(reason instanceof LossReason.Closed ? Level.DEBUG : Level.INFO)
-          .log("Lease {} ended: {}", record.key(), reason.describe());
+      log.at(
+          reason instanceof LossReason.Closed ? Level.DEBUG : Level.INFO,
+          "Lease {} ended: {}",
+          record.key(),
+          reason.describe());
     }
   }
 

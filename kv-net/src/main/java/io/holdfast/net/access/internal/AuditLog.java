@@ -1,13 +1,12 @@
 package io.holdfast.net.access.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Writes security-relevant events to the logger {@code io.holdfast.audit}. Thread-safe. */
 public final class AuditLog {
-  private static final Logger log = LoggerFactory.getLogger("io.holdfast.audit");
+  private static final Log log = Log.of("io.holdfast.audit");
   private static final int MAX_LENGTH = 600;
   private static final int LINES_PER_SECOND = 10;
 
@@ -63,7 +62,7 @@ public final class AuditLog {
       }
       String note =
           suppressed == 0 ? "" : " (" + suppressed + " earlier " + kind + " were not logged)";
-      log.atLevel(level).log("{}{}", oneLine(text), note);
+      log.at(level, "{}{}", oneLine(text), note);
       suppressed = 0;
     }
   }

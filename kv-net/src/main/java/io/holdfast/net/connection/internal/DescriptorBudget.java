@@ -1,19 +1,18 @@
 package io.holdfast.net.connection.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits client connections so that the store and the other nodes still get file descriptors. On
  * Linux, a quarter of the free ones, but at most 1,024, are left for them.
  */
 public final class DescriptorBudget {
-  private static final Logger log = LoggerFactory.getLogger(DescriptorBudget.class);
+  private static final Log log = Log.of(DescriptorBudget.class);
   private static final String LIMIT = "Max open files";
   private static final long MAX_RESERVE = 1024;
 

@@ -4,6 +4,7 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
@@ -17,12 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The backups that clients are downloading from this node. Thread-safe and non-blocking. */
 public final class BackupSessions {
-  private static final Logger log = LoggerFactory.getLogger(BackupSessions.class);
+  private static final Log log = Log.of(BackupSessions.class);
 
   /** Each backup keeps the values that are replaced while it runs in memory. */
   private static final int MAX_BACKUPS = 2;

@@ -1,5 +1,6 @@
 package io.holdfast.net.http.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.http.Answer;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
@@ -14,12 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes the request of one connection to a {@link StreamService}, or rejects it. */
 final class StreamHandler extends SimpleChannelInboundHandler<Object> {
-  private static final Logger log = LoggerFactory.getLogger(StreamHandler.class);
+  private static final Log log = Log.of(StreamHandler.class);
 
   private static final Pattern ABSOLUTE_URL =
       Pattern.compile("http://([^/?#]+)(/.*)", Pattern.CASE_INSENSITIVE);

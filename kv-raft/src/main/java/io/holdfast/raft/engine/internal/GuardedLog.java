@@ -2,6 +2,7 @@ package io.holdfast.raft.engine.internal;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.LogRecord;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class GuardedLog {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  private static final Logger logger = LoggerFactory.getLogger(GuardedLog.class);
+  private static final Log logger = Log.of(GuardedLog.class);
 
   private final SegmentedLog log;
   private final Replica replica;

@@ -7,6 +7,7 @@ import io.holdfast.kv.command.CommandCodec;
 import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.log.MemberList;
@@ -34,8 +35,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries to the state machine and completes this node's batches. State is
@@ -48,7 +47,7 @@ public final class AppliedReplica implements Replica {
     void asked(byte[] request, Consumer<byte[]> answer);
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(AppliedReplica.class);
+  private static final Log logger = Log.of(AppliedReplica.class);
 
   private final LeaderState leaderState;
   private final AppliedState state;

@@ -1,8 +1,7 @@
 package io.holdfast.raft.internal.apply;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Triggers snapshots, one at a time, based on log growth. The byte threshold is at least the last
@@ -15,7 +14,7 @@ public final class SnapshotTrigger {
     void take(Runnable over);
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(SnapshotTrigger.class);
+  private static final Log logger = Log.of(SnapshotTrigger.class);
 
   private final long everyBytes;
   private final long everyEntries;

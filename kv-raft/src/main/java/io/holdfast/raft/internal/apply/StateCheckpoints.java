@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.apply;
 
 import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,8 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hashes the state at the first entry after each multiple of {@link #INTERVAL} in lease time, so
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe, except that only the apply thread calls {@link #applied}.
  */
 public final class StateCheckpoints {
-  private static final Logger logger = LoggerFactory.getLogger(StateCheckpoints.class);
+  private static final Log logger = Log.of(StateCheckpoints.class);
 
   /** The checkpoint interval in lease time, which pauses while there is no leader. */
   static final Duration INTERVAL = Duration.ofSeconds(10);

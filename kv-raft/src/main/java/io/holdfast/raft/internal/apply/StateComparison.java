@@ -2,6 +2,7 @@ package io.holdfast.raft.internal.apply;
 
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
@@ -15,8 +16,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects diverged replicas by comparing state hashes (guarantee G7). The leader collects the
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Requests and the stop callback run outside the monitor.
  */
 public final class StateComparison {
-  private static final Logger logger = LoggerFactory.getLogger(StateComparison.class);
+  private static final Log logger = Log.of(StateComparison.class);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /** Sends a request to a peer. */

@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.ScrubOptions;
@@ -13,8 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically verifies a running node's files at a limited rate (guarantee G12). Runs on scheduler
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * log would be missing acknowledged data.
  */
 public final class BackgroundScrub implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(BackgroundScrub.class);
+  private static final Log logger = Log.of(BackgroundScrub.class);
 
   /** Bounds {@link #close}, since a hung disk can block a read forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);

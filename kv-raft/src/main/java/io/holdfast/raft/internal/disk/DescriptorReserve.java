@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.disk;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.ForwardingDisk;
 import java.io.Closeable;
@@ -12,8 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a store working while its process has no file descriptor left, which is temporary and no
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * else waits for one. Before {@link #start} and after {@link #close}, it fails. Thread-safe.
  */
 public final class DescriptorReserve extends ForwardingDisk implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(DescriptorReserve.class);
+  private static final Log logger = Log.of(DescriptorReserve.class);
   private static final Path NULL_DEVICE = Path.of("/dev/null");
   private static final int SPARES = 8;
   private static final long RETRY_MILLIS = 50;

@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
@@ -15,8 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs slow disk operations and stops the store if one hangs (guarantee G17). A hung system call is
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * the disk.
  */
 public final class DiskWatchdog implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(DiskWatchdog.class);
+  private static final Log logger = Log.of(DiskWatchdog.class);
 
   private final Scheduler scheduler;
   private final DiskLimits limits;

@@ -3,14 +3,13 @@ package io.holdfast.raft.internal.history;
 import com.google.protobuf.ByteString;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.internal.history.TermHistory.Span;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.HistoryFile;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stops this node if its committed entries conflict with the leader's (guarantee G7). Raft assumes
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The monitor is never held during I/O, because heartbeats need it.
  */
 public final class HistoryGuard {
-  private static final Logger logger = LoggerFactory.getLogger(HistoryGuard.class);
+  private static final Log logger = Log.of(HistoryGuard.class);
 
   private final HistoryFile file;
   private final Consumer<HoldfastException> stop;

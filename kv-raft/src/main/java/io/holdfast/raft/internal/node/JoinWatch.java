@@ -2,21 +2,20 @@ package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.JoinRequiredException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether an empty node can join a cluster that appeared after the node had started, as a
  * restored one does. Thread-safe.
  */
 final class JoinWatch {
-  private static final Logger logger = LoggerFactory.getLogger(JoinWatch.class);
+  private static final Log logger = Log.of(JoinWatch.class);
 
   /** A restored node offers no join token until it has committed its member list. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.raft.cluster.Birth;
@@ -11,14 +12,12 @@ import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.PeersFile;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists member list changes and runs periodic membership maintenance for one node. Thread-safe.
  */
 public final class MembershipService implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(MembershipService.class);
+  private static final Log logger = Log.of(MembershipService.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final LogContext spec;

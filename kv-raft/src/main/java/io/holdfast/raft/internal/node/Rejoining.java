@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
@@ -21,8 +22,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a healed node join without a change to its configuration. Before it bootstraps, a node asks
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * still admits only one directory for each heal (guarantee G13).
  */
 public final class Rejoining {
-  private static final Logger logger = LoggerFactory.getLogger(Rejoining.class);
+  private static final Log logger = Log.of(Rejoining.class);
 
   private Rejoining() {}
 

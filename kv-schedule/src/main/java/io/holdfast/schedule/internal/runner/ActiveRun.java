@@ -1,6 +1,7 @@
 package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -14,15 +15,13 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A run in this process. Enforces its time limit and counts the ticks that it delays. Confined to
  * the mailbox.
  */
 final class ActiveRun {
-  private static final Logger log = LoggerFactory.getLogger(ActiveRun.class);
+  private static final Log log = Log.of(ActiveRun.class);
 
   private final JobSpec job;
   private final Run run;

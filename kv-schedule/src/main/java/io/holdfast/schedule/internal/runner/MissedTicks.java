@@ -1,18 +1,17 @@
 package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the ticks that one job has missed. Confined to the mailbox. */
 final class MissedTicks {
-  private static final Logger log = LoggerFactory.getLogger(MissedTicks.class);
+  private static final Log log = Log.of(MissedTicks.class);
   private static final String NO_PROCESS = "no process was ready to run it";
 
   private String reason = NO_PROCESS;

@@ -1,6 +1,7 @@
 package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.internal.InterruptibleTask;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.Run;
@@ -8,15 +9,13 @@ import io.holdfast.schedule.Work;
 import io.holdfast.schedule.internal.model.RunningWork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs a blocking job on one of the scheduler's threads. */
 public final class ThreadWork implements RunningWork {
   /** How long an interrupted job may keep running before its stack trace is logged. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  private static final Logger log = LoggerFactory.getLogger(ThreadWork.class);
+  private static final Log log = Log.of(ThreadWork.class);
 
   private final String job;
   private final Run run;

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.config;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,12 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The last values that passed validation, in a file that only its owner can read. */
 record AcceptedValues(Path file) {
-  private static final Logger log = LoggerFactory.getLogger(AcceptedValues.class);
+  private static final Log log = Log.of(AcceptedValues.class);
 
   Optional<Map<String, Object>> read() {
     try (var in = Files.newInputStream(file)) {

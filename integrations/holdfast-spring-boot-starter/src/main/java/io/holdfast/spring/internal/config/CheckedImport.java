@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.internal.view.DefaultConfigView;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.io.File;
@@ -16,8 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -25,7 +24,7 @@ import org.springframework.core.env.PropertySource;
 
 /** Lets only valid values of one bucket into the environment. Used by one thread at a time. */
 final class CheckedImport {
-  private static final Logger log = LoggerFactory.getLogger(CheckedImport.class);
+  private static final Log log = Log.of(CheckedImport.class);
 
   private final BucketImport imported;
   private final ConfigView view;

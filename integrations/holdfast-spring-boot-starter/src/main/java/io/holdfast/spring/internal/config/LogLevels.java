@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.config;
 
 import static org.springframework.boot.logging.LoggingSystem.ROOT_LOGGER_NAME;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -28,7 +27,7 @@ import org.springframework.context.ApplicationContext;
  * thread at a time.
  */
 final class LogLevels {
-  private static final Logger log = LoggerFactory.getLogger(LogLevels.class);
+  private static final Log log = Log.of(LogLevels.class);
   private static final String PREFIX = "logging.level.";
   private static final String EXTENSIONS = ".xml .properties .yaml .yml .json";
   private static final String SOURCES =

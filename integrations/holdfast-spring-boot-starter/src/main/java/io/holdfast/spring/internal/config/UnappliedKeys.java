@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.config;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,8 +13,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
@@ -27,7 +26,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
  * the change, and would have another after a restart. Used by one thread at a time.
  */
 final class UnappliedKeys {
-  private static final Logger log = LoggerFactory.getLogger(UnappliedKeys.class);
+  private static final Log log = Log.of(UnappliedKeys.class);
   private static final String REBINDER = "configurationPropertiesRebinder";
   private static final Pattern LIST_ELEMENT = Pattern.compile("[.\\[]\\d+\\b");
 

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.hold;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Futures;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
@@ -16,15 +17,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A call that runs under a grant, linked to the calls around it. A thread or Reactor's context
  * carries the innermost. Thread-safe.
  */
 public final class Call {
-  private static final Logger log = LoggerFactory.getLogger(Call.class);
+  private static final Log log = Log.of(Call.class);
 
   public final FencingToken token;
   public final boolean fenced;

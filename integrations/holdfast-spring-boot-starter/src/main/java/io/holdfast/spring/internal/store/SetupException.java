@@ -1,7 +1,7 @@
 package io.holdfast.spring.internal.store;
 
+import io.holdfast.kv.internal.logging.Log;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
@@ -41,7 +41,7 @@ public final class SetupException extends IllegalStateException {
 
   /** The table may exist, and the application may be able to start without its database. */
   public static void warnOfUncheckedFenceTable(@Nullable String problem) {
-    LoggerFactory.getLogger(SetupException.class)
+    Log.of(SetupException.class)
         .warn(
             "Cannot connect to a database to check for the table holdfast_fence; fenced methods fail if it is missing: {}",
             problem);

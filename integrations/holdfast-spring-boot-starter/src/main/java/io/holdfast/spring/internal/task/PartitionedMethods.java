@@ -4,6 +4,7 @@ import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Futures;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.store.SetupException;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -25,7 +24,7 @@ import org.springframework.util.Assert;
 
 /** Runs a worker for each {@link Partitioned} method, and keeps its list of partitions current. */
 public final class PartitionedMethods implements SmartLifecycle {
-  private static final Logger log = LoggerFactory.getLogger(PartitionedMethods.class);
+  private static final Log log = Log.of(PartitionedMethods.class);
 
   private final ConfigurableBeanFactory beans;
   private final AnnotatedMethods annotated;

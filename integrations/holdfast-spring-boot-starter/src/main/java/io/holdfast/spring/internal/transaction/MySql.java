@@ -1,11 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.sql.Connection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What MySQL and MariaDB need, for JDBC and R2DBC alike. At their default isolation, a lock that is
@@ -15,7 +14,7 @@ public final class MySql {
   public static final String SHOW_COLLATION =
       "SELECT COLLATION(MAX(resource)) FROM holdfast_fence WHERE 1 = 0";
 
-  private static final Logger log = LoggerFactory.getLogger(MySql.class);
+  private static final Log log = Log.of(MySql.class);
   private static final Set<String> EXACT_COLLATIONS =
       Set.of("binary", "utf8mb4_nopad_bin", "utf8mb4_0900_bin");
   private static final AtomicBoolean warnedOfSnapshots = new AtomicBoolean();

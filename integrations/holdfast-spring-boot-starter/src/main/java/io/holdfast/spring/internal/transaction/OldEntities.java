@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import static org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer.UNFETCHED_PROPERTY;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,8 +20,6 @@ import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -30,7 +29,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * call.
  */
 public final class OldEntities {
-  private static final Logger log = LoggerFactory.getLogger(OldEntities.class);
+  private static final Log log = Log.of(OldEntities.class);
   private static final Set<Method> WARNED = ConcurrentHashMap.newKeySet();
 
   /** Bounds the cost for a batch that calls a locked method for each of its entities. */

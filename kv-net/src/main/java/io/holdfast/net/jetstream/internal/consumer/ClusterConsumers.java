@@ -3,6 +3,7 @@ package io.holdfast.net.jetstream.internal.consumer;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ClusterLink;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
@@ -25,15 +26,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Knows the consumers of all nodes, and moves this node's to another when it stops. A claim is
  * {@code <bucket>.<consumer>}. Thread-safe.
  */
 public final class ClusterConsumers implements Routes.Handler {
-  private static final Logger log = LoggerFactory.getLogger(ClusterConsumers.class);
+  private static final Log log = Log.of(ClusterConsumers.class);
   private static final String INFO = "info";
   private static final String ADOPT = "adopt";
   private static final long STEP_MILLIS = 1000;

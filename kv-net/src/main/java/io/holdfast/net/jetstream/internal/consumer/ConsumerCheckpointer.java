@@ -1,6 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists consumers across restarts, except those with {@code mem_storage}. Changes are batched
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Only the writer thread updates the file.
  */
 public final class ConsumerCheckpointer {
-  private static final Logger log = LoggerFactory.getLogger(ConsumerCheckpointer.class);
+  private static final Log log = Log.of(ConsumerCheckpointer.class);
   private static final Duration DELAY = Duration.ofSeconds(1);
 
   /** An event loop responds within milliseconds unless it is shutting down. */

@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.consumer;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
 import io.holdfast.net.json.JsonFields;
@@ -21,8 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file of consumer checkpoints: checksummed JSON lines that are appended and occasionally
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * consumers. Used by one thread at a time.
  */
 public final class ConsumerFile {
-  private static final Logger log = LoggerFactory.getLogger(ConsumerFile.class);
+  private static final Log log = Log.of(ConsumerFile.class);
   private static final int CHECKSUM_DIGITS = 8;
   private static final long MIN_TO_REWRITE = 1024 * 1024;
   private static final int GROWTH_TO_REWRITE = 3;

@@ -1,6 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
@@ -16,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restores saved consumers after a restart. Each bucket's consumers start once the bucket has
@@ -28,7 +27,7 @@ public record ConsumerRecovery(
     ConsumerRegistry consumers,
     Router router,
     Supplier<ScheduledExecutorService> executors) {
-  private static final Logger log = LoggerFactory.getLogger(ConsumerRecovery.class);
+  private static final Log log = Log.of(ConsumerRecovery.class);
   private static final long RETRY_MILLIS = 500;
 
   /** Restores the consumers. Completes when each has been restored or discarded. */

@@ -5,6 +5,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.connection.Router;
@@ -25,15 +26,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the consumers that are stored with their buckets, while this node is leader. Thread-safe;
  * they all run on one thread.
  */
 public final class DurableConsumers {
-  private static final Logger log = LoggerFactory.getLogger(DurableConsumers.class);
+  private static final Log log = Log.of(DurableConsumers.class);
   private static final long LEADER_CHECK_MILLIS = 250;
   private static final int MAX_CONFIG_BYTES = 16 << 10;
   private static final List<String> FIXED =

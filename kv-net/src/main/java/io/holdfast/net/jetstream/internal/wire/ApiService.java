@@ -3,6 +3,7 @@ package io.holdfast.net.jetstream.internal.wire;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
@@ -15,8 +16,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches {@code $JS.API} requests. Every request receives a JSON result or error. Thread-safe
@@ -26,7 +25,7 @@ public final class ApiService implements RequestService {
   /** The JetStream API level that this server implements. */
   public static final int API_LEVEL = 2;
 
-  private static final Logger log = LoggerFactory.getLogger(ApiService.class);
+  private static final Log log = Log.of(ApiService.class);
   private static final String PREFIX = "$JS.API.";
   private static final String TYPE_PREFIX = "io.nats.jetstream.api.v1.";
   public static final String REQUIRED_LEVEL = "Nats-Required-Api-Level";

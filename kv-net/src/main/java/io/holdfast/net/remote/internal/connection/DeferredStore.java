@@ -11,6 +11,7 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A store whose first connection is still being retried. Calls fail as unavailable until it
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * whichever side loses the race for that future closes the connection.
  */
 public final class DeferredStore implements KeyValueStore {
-  private static final Logger log = LoggerFactory.getLogger(DeferredStore.class);
+  private static final Log log = Log.of(DeferredStore.class);
 
   private final ConnectionSettings settings;
   private final CompletableFuture<Optional<KeyValueStore>> connected = new CompletableFuture<>();

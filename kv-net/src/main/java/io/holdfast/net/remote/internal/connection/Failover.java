@@ -3,6 +3,7 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
@@ -18,8 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which server a client uses. It probes the current one while calls are overdue, and starts
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Failover<C extends ServerConnection>
     implements ServerSearch.Client<C>, Supervisor.Client {
-  private static final Logger log = LoggerFactory.getLogger(Failover.class);
+  private static final Log log = Log.of(Failover.class);
 
   /** Spreads out reconnects, because all clients learn of a new leader at the same time. */
   private static final Duration LEADER_SWITCH_JITTER = Duration.ofSeconds(1);
@@ -218,7 +217,7 @@ final class Failover<C extends ServerConnection>
       log.info("Connected to {}", next.endpoint().url());
     } else {
       String why = old == null ? "" : reason.describe(old.endpoint().url());
-      log.atLevel(reason.level()).log("Connected to {}: {}", next.endpoint().url(), why);
+      log.at(reason.level(), "Connected to {}: {}", next.endpoint().url(), why);
       onSwitch.run();
     }
     // After a late renewal, the leader may be the very server that was just left.

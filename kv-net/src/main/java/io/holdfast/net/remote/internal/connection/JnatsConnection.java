@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.NotSentException;
@@ -28,8 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -37,7 +36,7 @@ import org.slf4j.event.Level;
  * next socket, however much later. Exposes no jnats exceptions. Thread-safe.
  */
 final class JnatsConnection implements ServerConnection {
-  private static final Logger log = LoggerFactory.getLogger(JnatsConnection.class);
+  private static final Log log = Log.of(JnatsConnection.class);
 
   private static final List<String> LOGIN_REFUSALS =
       List.of(
@@ -383,8 +382,11 @@ final class JnatsConnection implements ServerConnection {
       boolean login = LOGIN_REFUSALS.stream().anyMatch(text::contains);
       // A denied request fails with its own exception.
       boolean reported = open == null || error.contains("Permissions Violation for Publish to");
-      log.atLevel(reported ? Level.DEBUG : Level.WARN)
-          .log("The server at {} reported an error: {}", endpoint.url(), error);
+      log.at(
+          reported ? Level.DEBUG : Level.WARN,
+          "The server at {} reported an error: {}",
+          endpoint.url(),
+          error);
       attempt.serverError(error);
       if (login) {
         refused(error);

@@ -1,6 +1,7 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
@@ -9,8 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -84,7 +83,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     void searchFailed();
   }
 
-  private static final Logger log = LoggerFactory.getLogger(ServerSearch.class);
+  private static final Log log = Log.of(ServerSearch.class);
 
   /** Limits the connections that clients make while the whole cluster is unready or slow. */
   private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);

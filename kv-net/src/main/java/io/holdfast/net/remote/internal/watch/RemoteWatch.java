@@ -11,6 +11,7 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
@@ -30,8 +31,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A watch built on successive server consumers, each resuming after the last delivered revision
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * activeNanos} and {@code closed}, which is checked before each listener call, are shared.
  */
 final class RemoteWatch implements Watch {
-  private static final Logger log = LoggerFactory.getLogger(RemoteWatch.class);
+  private static final Log log = Log.of(RemoteWatch.class);
 
   private final WatchManager manager;
   private final String bucket;

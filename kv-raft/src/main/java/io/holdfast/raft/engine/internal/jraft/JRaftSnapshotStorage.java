@@ -7,14 +7,13 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.storage.SnapshotFolder;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Adapts {@link SnapshotFolder} to JRaft. Thread-safe. */
 public final class JRaftSnapshotStorage implements SnapshotStorage {
-  private static final Logger logger = LoggerFactory.getLogger(JRaftSnapshotStorage.class);
+  private static final Log logger = Log.of(JRaftSnapshotStorage.class);
 
   private final SnapshotFolder folder;
   private final SoleVoter sole;

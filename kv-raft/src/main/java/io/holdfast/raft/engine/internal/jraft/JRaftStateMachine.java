@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
@@ -21,8 +22,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts a {@link Replica} to JRaft's state machine. Runs on the apply thread, except for writing
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * would recur on every node and restart.
  */
 public final class JRaftStateMachine extends StateMachineAdapter {
-  private static final Logger logger = LoggerFactory.getLogger(JRaftStateMachine.class);
+  private static final Log logger = Log.of(JRaftStateMachine.class);
 
   private final Replica replica;
   private final Executor background;

@@ -1,15 +1,14 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.lang.reflect.InvocationTargetException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads a class while preserving the application's SIGUSR2 handler. JRaft otherwise installs its
  * own, which writes dumps to the working directory.
  */
 public final class SignalGuard {
-  private static final Logger logger = LoggerFactory.getLogger(SignalGuard.class);
+  private static final Log logger = Log.of(SignalGuard.class);
 
   private SignalGuard() {}
 

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.storage.SnapshotFolder;
 import java.io.IOException;
@@ -18,8 +19,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Downloads the leader's snapshot one chunk at a time, in bounded memory. The file is verified,
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * #cancel}: each side writes one volatile field before reading the other's.
  */
 final class SnapshotCopy extends SnapshotCopier {
-  private static final Logger logger = LoggerFactory.getLogger(SnapshotCopy.class);
+  private static final Log logger = Log.of(SnapshotCopy.class);
 
   /** Well above the time a healthy disk needs for one chunk. */
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);

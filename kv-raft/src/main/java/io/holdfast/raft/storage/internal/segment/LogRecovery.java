@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage.internal.segment;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Presence;
@@ -12,8 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a log at startup. It verifies everything read-only, then removes a torn tail, rewrites
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 public final class LogRecovery implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+  private static final Log LOG = Log.of(LogRecovery.class);
 
   private final Path folder;
   private final StorageScope scope;

@@ -1,20 +1,19 @@
 package io.holdfast.raft.storage.internal.segment;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.LogOptions;
 import io.holdfast.raft.storage.LogRecord;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The ordered segments of a log. The newest receives writes, and old ones are deleted once
  * compacted. Guarded by the log's write lock.
  */
 public final class SegmentChain {
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentChain.class);
+  private static final Log LOG = Log.of(SegmentChain.class);
 
   private final LogOptions options;
   private final LogIndex index;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage.internal.segment;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Disk.DiskFile;
@@ -8,8 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies an entire segment while the log may write or delete it. Not thread-safe.
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * before it is reported.
  */
 final class SegmentScrub implements FileScrub {
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
+  private static final Log LOG = Log.of(SegmentScrub.class);
   private static final int CHUNK_SECTORS = CHUNK_BYTES / Sector.BYTES;
 
   private final LogScrub log;

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Offer;
+import io.holdfast.raft.internal.peer.Introduction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -85,7 +86,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     if (frame instanceof LinkFrame.Request request
         && request.id() == Inquiry.ID
         && request.content() instanceof BytesValue inquiry) {
-      String answer = options.cluster().answer(inquiry.getValue().toStringUtf8());
+      String answer = answer(inquiry.getValue().toStringUtf8());
       ctx.writeAndFlush(
               new LinkFrame.Response(Inquiry.ID, BytesValue.of(ByteString.copyFromUtf8(answer))))
           .addListener(ChannelFutureListener.CLOSE);
@@ -113,6 +114,13 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
             ctx.pipeline().fireExceptionCaught(e);
           }
         });
+  }
+
+  private String answer(String inquiry) {
+    String answer = options.cluster().answer(inquiry);
+    return inquiry.startsWith(Introduction.QUESTION)
+        ? new Introduction(options.self().toString(), options.cluster().told(), answer).text()
+        : answer;
   }
 
   private Belonging.Verdict verdict(

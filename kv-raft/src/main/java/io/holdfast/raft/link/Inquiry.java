@@ -2,6 +2,7 @@ package io.holdfast.raft.link;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
+import io.holdfast.raft.internal.peer.Introduction;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,9 @@ final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
 
   private static final long TIMEOUT_SECONDS = 5;
   private static final int ATTEMPTS = 3;
+
+  /** Stands for a server with an untrusted certificate or another protocol. */
+  private static final Introduction STRANGER = new Introduction("", "", "");
 
   private final String question;
   private final CompletableFuture<String> answer = new CompletableFuture<>();
@@ -100,6 +105,9 @@ final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause instanceof DecoderException && question.startsWith(Introduction.QUESTION)) {
+      answer.complete(STRANGER.text());
+    }
     ctx.close();
   }
 }

@@ -6,16 +6,13 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
-import io.holdfast.kv.time.Offer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may send or check the connection. Other state is confined to one event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks run unless the loop is closed
-final class OutboundPeer implements OutboundConnection.Owner {
+final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialler {
   private static final Log logger = Log.of(OutboundPeer.class);
 
   /** The last logged connection state, which suppresses repeated messages. */
@@ -50,6 +47,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private final EventLoop loop;
   private final Bootstrap bootstrap;
   private final Executor callbacks;
+  private final PeerLocator locator;
 
   /** Null between connection attempts. */
   private volatile @Nullable OutboundConnection bulk;
@@ -77,6 +75,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
             .clone(loop)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis());
+    this.locator = new PeerLocator(peer, options, loop, bootstrap, callbacks, this);
   }
 
   /** Returns whether the peer is connected, and starts connecting if not. */
@@ -134,53 +133,24 @@ final class OutboundPeer implements OutboundConnection.Owner {
   }
 
   private void connect() {
-    if (closed || pausing || bulk != null || isRemoved()) {
-      return;
-    }
-    InetSocketAddress address = options.addresses().apply(peer);
-    if (address == null) {
-      logDisconnect("its address is unknown");
-      scheduleReconnect();
-    } else if (address.isUnresolved()
-        && NetUtil.createByteArrayFromIpAddressString(address.getHostString()) == null) {
-      resolve(address);
-    } else {
-      open(address);
+    if (!pausing && needsAddress()) {
+      locator.search();
     }
   }
 
-  /**
-   * Resolves a name off the event loop, where a slow lookup would delay heartbeats to other peers.
-   */
-  private void resolve(InetSocketAddress name) {
-    pausing = true;
-    try {
-      Offer.to(
-          callbacks,
-          () -> {
-            var address = new InetSocketAddress(name.getHostString(), name.getPort());
-            try {
-              loop.execute(() -> resolved(address));
-            } catch (RejectedExecutionException e) {
-              logger.debug("The transport closed while {} was being resolved", name, e);
-            }
-          });
-    } catch (RejectedExecutionException noThread) {
-      scheduleReconnect();
-    }
+  @Override
+  public boolean needsAddress() {
+    return !closed && bulk == null && !isRemoved();
   }
 
-  private void resolved(InetSocketAddress address) {
-    pausing = false;
-    if (address.isUnresolved()) {
-      logDisconnect("the name " + address.getHostString() + " does not resolve");
-      scheduleReconnect();
-    } else if (!closed) {
-      open(address);
-    }
+  @Override
+  public void notFound(String reason) {
+    logDisconnect(reason);
+    scheduleReconnect();
   }
 
-  private void open(InetSocketAddress address) {
+  @Override
+  public void found(InetSocketAddress address) {
     var first = new OutboundConnection(peer, address, options, callbacks, this);
     bulk = first;
     bulkConnected = false;
@@ -197,6 +167,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     if (which == messages) {
       return;
     }
+    locator.connectedAt(which.address());
     bulkConnected |= which == bulk;
     if (which != bulk) {
       reached();
@@ -271,9 +242,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     state = State.DISCONNECTED;
   }
 
-  /** Schedules a reconnect with backoff, unless closed. */
+  /** Schedules a reconnect with backoff, unless closed or one is scheduled. */
   private void scheduleReconnect() {
-    if (closed) {
+    if (closed || pausing) {
       return;
     }
     pausing = true;

@@ -15,6 +15,7 @@ module io.holdfast.net {
   requires static io.netty.handler;
   requires static io.netty.transport;
   requires static io.netty.transport.classes.epoll;
+  requires static jdk.management;
   requires org.slf4j;
 
   exports io.holdfast.net;

@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  * The outbound side of a client connection. Thread-safe: calls from other threads reach the event
  * loop in order through a mailbox, with one wake-up and one flush per batch.
  *
- * <p>Senders never block. A client whose backlog exceeds the limit is disconnected (guarantees G24,
- * G35).
+ * <p>Senders never block. A client whose backlog exceeds its own limit or that of all {@link
+ * Backlogs} is disconnected (guarantees G24, G35).
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Connection implements Receiver {
+final class Connection implements Receiver, Backlogs.Reader {
   private static final Log log = Log.of(Connection.class);
+
   private static final long LINGER_MILLIS = 500;
 
   private final int id;
@@ -172,7 +173,12 @@ final class Connection implements Receiver {
     if (closed) {
       return;
     }
+    long before = backlogBytes();
     channel.write(frame, channel.voidPromise());
+    long backlog = backlogBytes();
+    if (backlog > before) {
+      Backlogs.OF_PROCESS.grew(this, backlog - before);
+    }
     if (channel.isActive() && channel.bytesBeforeWritable() > maxPendingBytes) {
       dropSlowClient();
     } else if (!flushScheduled) {
@@ -270,7 +276,32 @@ final class Connection implements Receiver {
   /** Records that the channel has closed. Event loop only. */
   void markClosed() {
     closed = true;
+    Backlogs.OF_PROCESS.remove(this);
     notifyWritable();
+  }
+
+  /** Returns 0 until the backlog passes the high-water mark. */
+  @Override
+  public long backlogBytes() {
+    long excess = channel.bytesBeforeWritable();
+    return excess == 0 || excess == Long.MAX_VALUE
+        ? 0
+        : excess + channel.config().getWriteBufferLowWaterMark();
+  }
+
+  @Override
+  public void evict(long limit) {
+    execute(
+        () -> {
+          if (channel.isActive()) {
+            reportSlow(
+                "the backlogs of all clients exceed the "
+                    + limit
+                    + " bytes that this node's memory allows, and this is the largest");
+            // Past the TLS handler, which would keep the backlog while it tries to send it.
+            channel.pipeline().firstContext().close();
+          }
+        });
   }
 
   private void dropSlowClient() {
@@ -284,6 +315,13 @@ final class Connection implements Receiver {
 
   private void disconnect(String reason) {
     if (!closed) {
+      reportSlow(reason);
+      channel.close();
+    }
+  }
+
+  private void reportSlow(String reason) {
+    if (!closed) {
       closed = true;
       log.warn(
           "Closed connection {} from {}: {}; the client reads too slowly",
@@ -291,7 +329,6 @@ final class Connection implements Receiver {
           channel.remoteAddress(),
           reason);
       whenSlow.run();
-      channel.close();
     }
   }
 }

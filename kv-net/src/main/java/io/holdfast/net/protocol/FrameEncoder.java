@@ -3,6 +3,7 @@ package io.holdfast.net.protocol;
 import io.holdfast.kv.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
   private static final int BATCH_BYTES = 64 * 1024;
   private static final int FIRST_BYTES = 2 * 1024;
+
+  /** The largest buffer whose size the allocator does not round up to a power of two. */
+  private static final int PIECE_BYTES = 16 * 1024;
 
   private static final byte[] CRLF = ascii("\r\n");
   private static final byte[] OK = ascii("+OK\r\n");
@@ -72,10 +76,30 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
 
   private void writeBatch(ChannelHandlerContext ctx) {
     ByteBuf full = batch;
-    if (full != null) {
-      batch = null;
-      ctx.write(full, ctx.voidPromise());
+    if (full == null) {
+      return;
     }
+    batch = null;
+    if (!hasBacklog(ctx.channel())) {
+      ctx.write(full, ctx.voidPromise());
+      return;
+    }
+    // Most of a batch can be unused, and only its content counts towards the limits on backlogs.
+    try {
+      while (full.isReadable()) {
+        int left = full.readableBytes();
+        ctx.write(
+            full.readBytes(left > PIECE_BYTES ? Integer.highestOneBit(left) : left),
+            ctx.voidPromise());
+      }
+    } finally {
+      full.release();
+    }
+  }
+
+  private static boolean hasBacklog(Channel channel) {
+    return channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable()
+        > PIECE_BYTES;
   }
 
   private static void append(ServerFrame frame, ByteBuf out) {

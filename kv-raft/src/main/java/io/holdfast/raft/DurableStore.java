@@ -16,6 +16,7 @@ import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.LogMeters;
 import io.holdfast.raft.internal.disk.MeteredDisk;
 import io.holdfast.raft.internal.disk.SyncMonitor;
+import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.PeerLinks;
@@ -130,8 +131,8 @@ public final class DurableStore {
             });
     Duration slow = options.diskLimits().slow();
     var syncs = new SyncMonitor(disk, scheduler.clock(), slow, () -> disk.isStalledFor(slow));
-    // Outermost, because waiting for a descriptor is no sign of a hung disk.
-    var descriptors = new DescriptorReserve(syncs);
+    // Outermost, because waiting for a resource is no sign of a hung disk.
+    var waiting = new WaitingDisk(new DescriptorReserve(syncs));
     var certificates =
         new Repeating(
             "check the certificate files",
@@ -148,8 +149,8 @@ public final class DurableStore {
       certificates.start();
     }
     try {
-      var node = NodeBootstrap.of(options, tls, descriptors, faults, scheduler);
-      var spec = node.spec(opener, scheduler, listener, onFatal, syncs, descriptors);
+      var node = NodeBootstrap.of(options, tls, waiting, faults, scheduler);
+      var spec = node.spec(opener, scheduler, listener, onFatal, syncs, waiting);
       return open(options, spec, () -> close(stopTasks, afterClose));
     } catch (RuntimeException e) {
       stopTasks.run();

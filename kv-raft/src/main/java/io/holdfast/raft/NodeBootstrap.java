@@ -11,10 +11,10 @@ import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.internal.disk.DescriptorReserve;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
+import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.MemberCheck;
@@ -165,7 +165,7 @@ final class NodeBootstrap {
       StorageListener listener,
       Consumer<? super Throwable> onFatal,
       SyncMonitor syncs,
-      DescriptorReserve descriptors) {
+      WaitingDisk disk) {
     var settings = options.log();
     var group =
         new GroupSettings(
@@ -180,7 +180,7 @@ final class NodeBootstrap {
         place,
         storage,
         syncs,
-        descriptors,
+        disk,
         faults,
         options.fsync() == Fsync.SYNC ? Durability.SYNCED : Durability.RELAXED,
         settings,

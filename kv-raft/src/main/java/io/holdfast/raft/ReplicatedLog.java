@@ -35,6 +35,7 @@ import io.holdfast.raft.internal.node.MaintenanceTasks;
 import io.holdfast.raft.internal.node.MembershipService;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerRequestDispatcher;
+import io.holdfast.raft.internal.node.ProgressMonitor;
 import io.holdfast.raft.internal.node.WritePathAdapter;
 import io.holdfast.raft.internal.read.LeaderContact;
 import io.holdfast.raft.internal.read.ReadBarrier;
@@ -43,6 +44,7 @@ import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.HistoryFile;
 import io.holdfast.raft.storage.StorageFaultException;
+import io.holdfast.raft.storage.internal.Shortage;
 import io.holdfast.raft.write.LeaseClock;
 import io.holdfast.raft.write.WritePath;
 import java.time.Duration;
@@ -154,6 +156,7 @@ final class ReplicatedLog implements CommandLog {
             leaderState,
             replica,
             comparison,
+            new ProgressMonitor(context, leaderState, replica, contact),
             this::visitDisk,
             this::group,
             this::stop);
@@ -168,7 +171,7 @@ final class ReplicatedLog implements CommandLog {
                     this,
                     leaderState,
                     replica::appliedIndex,
-                    context.storage().log()::hasRoomAhead,
+                    () -> context.storage().log().hasRoomAhead() && !replica.isDiskFull(),
                     context.syncs(),
                     this::group));
     this.dispatcher = new PeerRequestDispatcher(writes, comparison, cluster);
@@ -232,7 +235,7 @@ final class ReplicatedLog implements CommandLog {
       if (!context.hasPeers()) {
         log.awaitServing();
       }
-      context.descriptors().start();
+      context.disk().start(log.replica);
       log.maintenance.start();
       if (log.cluster != null) {
         log.cluster.start();
@@ -414,8 +417,8 @@ final class ReplicatedLog implements CommandLog {
   }
 
   private void stop(HoldfastException cause) {
-    if (closed.get() && !(cause instanceof StorageFaultException)) {
-      // A task that outlives close() fails on the closed files, which is not a storage fault.
+    if (closed.get() && (!(cause instanceof StorageFaultException) || Shortage.caused(cause))) {
+      // close() fails the tasks that outlive it or wait for a resource. The disk is not at fault.
       logger.debug("Ignoring a failure of {} during shutdown", context.description(), cause);
       return;
     }
@@ -461,7 +464,7 @@ final class ReplicatedLog implements CommandLog {
     writes.stop(reason).run();
     rounds.close();
     barrier.close(reason);
-    context.descriptors().close();
+    context.disk().close();
     groupHandle.closeGroup();
     context.link().close();
     context.storage().close();

@@ -13,6 +13,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.engine.internal.jraft.ElectionTimes;
+import io.holdfast.raft.engine.internal.jraft.FollowerAppends;
 import io.holdfast.raft.engine.internal.jraft.JRaftExecutor;
 import io.holdfast.raft.engine.internal.jraft.JRaftLogStorage;
 import io.holdfast.raft.engine.internal.jraft.JRaftMetaStorage;
@@ -55,6 +56,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final Node node;
   private final PeerId self;
   private final JRaftLogStorage log;
+  private final JRaftMetaStorage vote;
   private final SoleVoter sole;
   private final SnapshotFolder snapshots;
   private final SnapshotChunks transfers;
@@ -67,7 +69,7 @@ public final class EngineGroup implements ConsensusGroup {
   private EngineGroup(
       Node node,
       PeerId self,
-      JRaftLogStorage log,
+      JRaftServices services,
       SoleVoter sole,
       GroupStorage storage,
       SnapshotChunks transfers,
@@ -75,7 +77,8 @@ public final class EngineGroup implements ConsensusGroup {
       Replica replica) {
     this.node = node;
     this.self = self;
-    this.log = log;
+    this.log = services.log();
+    this.vote = services.vote();
     this.sole = sole;
     this.snapshots = storage.snapshots();
     this.reads = new ReadIndexGuard(node, storage.vote());
@@ -107,19 +110,23 @@ public final class EngineGroup implements ConsensusGroup {
     loadEngine();
     JRaftExecutor.register(settings.group());
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
-    var group = new EngineGroup(node, self, log, sole, storage, snapshots.chunks(), link, start);
+    var group =
+        new EngineGroup(node, self, services, sole, storage, snapshots.chunks(), link, start);
     var machine = new JRaftStateMachine(start, background, elections, group.rounds);
     var options = JRaftOptions.of(settings, services, link, machine);
     if (!node.init(options)) {
       group.close();
       throw start.failure(settings);
     }
+    group.vote.allowWaiting();
     group.rounds.start();
     var monitor = new LeaderMonitor(link);
     options.electEarlyIf(node, monitor::isLeaderGone);
     link.serve(
         new JRaftRequestHandler(
             (RaftServerService) node,
+            new FollowerAppends(node, storage),
+            group.vote,
             new PreVotes(node, storage),
             group.reads,
             group.rounds,
@@ -265,6 +272,7 @@ public final class EngineGroup implements ConsensusGroup {
       return;
     }
     log.stopWaiting();
+    vote.stopWaiting();
     var gone = new CompletableFuture<Void>();
     Closure shutdown = status -> gone.complete(null);
     node.shutdown(shutdown);

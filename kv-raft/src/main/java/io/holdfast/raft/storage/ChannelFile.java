@@ -2,13 +2,13 @@ package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,7 +27,12 @@ final class ChannelFile implements DiskFile {
   ChannelFile(Path file, FileChannel writing) throws IOException {
     this.file = file;
     this.writing = writing;
-    this.reading = FileChannel.open(file, StandardOpenOption.READ);
+    try {
+      this.reading = FileChannel.open(file, StandardOpenOption.READ);
+    } catch (IOException e) {
+      writing.close();
+      throw e;
+    }
   }
 
   /** An I/O action that must not be interrupted. */
@@ -117,10 +122,7 @@ final class ChannelFile implements DiskFile {
 
   /** Also checks free space, because the error message may be localized. */
   private boolean outOfSpace(IOException failure, long wanted) {
-    String message =
-        failure instanceof FileSystemException f ? f.getReason() : failure.getMessage();
-    if (message != null
-        && (message.contains("No space left") || message.contains("quota exceeded"))) {
+    if (Shortage.ofSpace(failure)) {
       return true;
     }
     try {

@@ -2,6 +2,7 @@ package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.storage.internal.FileScrub;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,8 +89,11 @@ public final class DataDirectory implements AutoCloseable {
       disk.createFolder(root);
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot create the data directory %s: %s; check the path and its permissions"
-              .formatted(root, PlainReason.of(e)),
+          "cannot create the data directory %s: %s; %s"
+              .formatted(
+                  root,
+                  PlainReason.of(e),
+                  Shortage.remedy(e, "check the path and its permissions")),
           e);
     }
     // Check first, to avoid creating a lock file in an unrelated directory.
@@ -115,8 +119,8 @@ public final class DataDirectory implements AutoCloseable {
           : Optional.empty();
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot access the data directory %s: %s; check its permissions"
-              .formatted(root, PlainReason.of(e)),
+          "cannot access the data directory %s: %s; %s"
+              .formatted(root, PlainReason.of(e), Shortage.remedy(e, "check its permissions")),
           e);
     }
   }
@@ -181,8 +185,8 @@ public final class DataDirectory implements AutoCloseable {
       return disk.list(root);
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot list the data directory %s: %s; check its permissions"
-              .formatted(root, PlainReason.of(e)),
+          "cannot list the data directory %s: %s; %s"
+              .formatted(root, PlainReason.of(e), Shortage.remedy(e, "check its permissions")),
           e);
     }
   }

@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,9 @@ final class DirectoryLock implements AutoCloseable {
 
   private static final Log LOG = Log.of(DirectoryLock.class);
 
+  /** By real path, what a holder file would contain had there been space. Guarded by the class. */
+  private static final Map<Path, String> UNWRITTEN = new HashMap<>();
+
   private final Path holder;
   private final FileChannel channel;
   private final FileLock lock;
@@ -39,9 +45,9 @@ final class DirectoryLock implements AutoCloseable {
 
   /** Acquires the lock, or throws an exception that names its holder. */
   static synchronized DirectoryLock take(Path root) {
-    var holder = root.resolve(HOLDER);
     try {
-      var found = Files.exists(holder) ? Files.readString(holder) : "";
+      var holder = root.toRealPath().resolve(HOLDER);
+      var found = read(holder);
       if (found.equals(self())) {
         throw inUse(root, found, null);
       }
@@ -52,14 +58,22 @@ final class DirectoryLock implements AutoCloseable {
         channel.close();
         throw inUse(root, found, null);
       }
-      note(holder);
+      try {
+        note(holder);
+      } catch (IOException e) {
+        channel.close();
+        throw e;
+      }
       return new DirectoryLock(holder, channel, lock);
     } catch (OverlappingFileLockException e) {
       throw inUse(root, self(), e);
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot lock the data directory %s: %s; check that this user may write there"
-              .formatted(root, PlainReason.of(e)),
+          "cannot lock the data directory %s: %s; %s"
+              .formatted(
+                  root,
+                  PlainReason.of(e),
+                  Shortage.remedy(e, "check that this user may write there")),
           e);
     }
   }
@@ -71,8 +85,7 @@ final class DirectoryLock implements AutoCloseable {
    */
   static synchronized Closeable share(Path root) throws IOException {
     var file = root.resolve(NAME);
-    var holder = root.resolve(HOLDER);
-    var found = Files.exists(holder) ? Files.readString(holder) : "";
+    var found = Files.exists(root) ? read(root.toRealPath().resolve(HOLDER)) : "";
     if (found.equals(self())) {
       throw inUse(root, found, null);
     }
@@ -94,6 +107,14 @@ final class DirectoryLock implements AutoCloseable {
     return channel;
   }
 
+  private static String read(Path holder) throws IOException {
+    String unwritten = UNWRITTEN.get(holder);
+    if (unwritten != null) {
+      return unwritten;
+    }
+    return Files.exists(holder) ? Files.readString(holder) : "";
+  }
+
   private static void note(Path holder) throws IOException {
     try (var channel = FileDisk.openOrCreate(holder)) {
       var text = StandardCharsets.UTF_8.encode(self());
@@ -101,6 +122,14 @@ final class DirectoryLock implements AutoCloseable {
       while (text.hasRemaining()) {
         channel.write(text);
       }
+      UNWRITTEN.remove(holder);
+    } catch (IOException e) {
+      if (!Shortage.ofSpace(e)) {
+        throw e;
+      }
+      // The lock is held all the same, and a full node still serves reads and deletes.
+      UNWRITTEN.put(holder, self());
+      LOG.warn("There is no space to record this process in {}; starting without it", holder);
     }
   }
 
@@ -133,10 +162,15 @@ final class DirectoryLock implements AutoCloseable {
       if (!channel.isOpen()) {
         return;
       }
+      UNWRITTEN.remove(holder);
       try (channel) {
         Files.deleteIfExists(holder);
         lock.release();
       } catch (IOException e) {
+        if (Shortage.ofSpace(e)) {
+          UNWRITTEN.put(holder, "");
+          return;
+        }
         LOG.warn("Could not release {}; it will be released when the process exits", holder, e);
       }
     }

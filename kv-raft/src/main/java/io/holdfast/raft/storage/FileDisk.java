@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.internal.DesktopFiles;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,13 +22,24 @@ final class FileDisk implements Disk {
 
   @Override
   public DiskFile create(Path file) throws IOException {
-    return new ChannelFile(
-        file,
-        FileChannel.open(
-            file,
-            Set.of(
-                StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            ownerOnly(file, "rw-------")));
+    FileChannel created;
+    try {
+      created =
+          FileChannel.open(
+              file,
+              Set.of(
+                  StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+              ownerOnly(file, "rw-------"));
+    } catch (IOException e) {
+      throw translate(file, e);
+    }
+    try {
+      return new ChannelFile(file, created);
+    } catch (IOException e) {
+      // The caller may retry once there is a second descriptor.
+      delete(file);
+      throw e;
+    }
   }
 
   @Override
@@ -77,12 +89,27 @@ final class FileDisk implements Disk {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw translate(to, e);
+    }
   }
 
   @Override
   public void delete(Path file) throws IOException {
-    Files.deleteIfExists(file);
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw translate(file, e);
+    }
+  }
+
+  /** Any change of a directory can need space, on a copy-on-write file system even a deletion. */
+  private static IOException translate(Path file, IOException failure) {
+    return Shortage.ofSpace(failure)
+        ? new NoSpaceException("no space left for " + file, failure)
+        : failure;
   }
 
   @Override

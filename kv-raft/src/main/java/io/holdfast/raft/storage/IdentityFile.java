@@ -3,6 +3,7 @@ package io.holdfast.raft.storage;
 import io.holdfast.raft.storage.DataDirectory.Identity;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import io.holdfast.raft.storage.internal.FaultLatch;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -122,8 +123,11 @@ final class IdentityFile {
       file.settle();
     } catch (StorageFaultException e) {
       throw new DirectoryRefusedException(
-          "%s cannot be written: %s; check the permissions and the disk"
-              .formatted(path, e.getMessage()),
+          "%s cannot be written: %s%s"
+              .formatted(
+                  path,
+                  e.getMessage(),
+                  Shortage.caused(e) ? "" : "; check the permissions and the disk"),
           e);
     }
   }

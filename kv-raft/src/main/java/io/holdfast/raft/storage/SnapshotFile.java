@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ final class SnapshotFile implements Snapshot {
       }
       return opened;
     } catch (IOException e) {
-      throw new DamagedFileException(path, 0, "cannot be read: " + e, e);
+      throw Shortage.unreadable(path, e);
     }
   }
 

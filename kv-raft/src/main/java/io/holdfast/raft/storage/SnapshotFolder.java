@@ -34,6 +34,7 @@ public final class SnapshotFolder implements AutoCloseable {
   private @Nullable SnapshotFile latest;
   private boolean drafting;
   private volatile long latestBytes;
+  private volatile long latestIndex;
   private volatile boolean closed;
 
   private SnapshotFolder(Path folder, StorageScope scope) {
@@ -71,6 +72,7 @@ public final class SnapshotFolder implements AutoCloseable {
       opened.recover();
       return opened;
     } catch (IOException e) {
+      opened.close();
       throw opened.failed("opening the snapshots", folder, e);
     }
   }
@@ -106,6 +108,13 @@ public final class SnapshotFolder implements AutoCloseable {
   /** Returns the latest snapshot's file size, or 0 if none. Never throws. */
   public long latestBytes() {
     return latestBytes;
+  }
+
+  /**
+   * Returns the last index in the latest durable snapshot, or 0 if none. Never blocks or throws.
+   */
+  public long latestIndex() {
+    return latestIndex;
   }
 
   /**
@@ -151,8 +160,7 @@ public final class SnapshotFolder implements AutoCloseable {
       drafting = true;
       return new SnapshotDraft(this, path, file, meta, scope.cluster());
     } catch (NoSpaceException e) {
-      throw new DiskFullException(
-          "no space for a snapshot at " + folder + ": free space, then try again", e);
+      throw noSpace(e);
     } catch (IOException e) {
       throw failed("creating a snapshot", folder, e);
     } finally {
@@ -177,7 +185,7 @@ public final class SnapshotFolder implements AutoCloseable {
                 .formatted(meta.lastIncludedIndex(), folder, before.meta().lastIncludedIndex()));
       }
       var path = folder.resolve(SnapshotFormat.fileName(meta));
-      disk.rename(draft, path);
+      rename(draft, path);
       disk.syncFolder(folder);
       var published = SnapshotFile.openNamed(path, scope);
       hold(published);
@@ -195,9 +203,24 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
+  private void rename(Path draft, Path path) throws IOException {
+    try {
+      disk.rename(draft, path);
+    } catch (NoSpaceException e) {
+      disk.delete(draft);
+      throw noSpace(e);
+    }
+  }
+
+  private DiskFullException noSpace(NoSpaceException cause) {
+    return new DiskFullException(
+        "no space for a snapshot at " + folder + ": free space, then try again", cause);
+  }
+
   private void hold(SnapshotFile newest) {
     latest = newest;
     latestBytes = newest.fileBytes();
+    latestIndex = newest.meta().lastIncludedIndex();
   }
 
   private Meta verified(Path draft) throws IOException {

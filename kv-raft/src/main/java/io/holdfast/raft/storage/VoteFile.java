@@ -138,7 +138,7 @@ public final class VoteFile implements AutoCloseable {
 
   /**
    * Durably replaces the vote. Uses reserved space on a full disk, because a node that cannot vote
-   * must stop.
+   * cannot follow a new leader.
    *
    * @throws DiskFullException if the reserve was taken too; the old vote is kept
    * @throws StorageFaultException if the disk fails, which is fatal

@@ -7,10 +7,7 @@ import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.SegmentedLog;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -22,13 +19,12 @@ import java.util.function.Supplier;
  * writer thread.
  */
 public final class GuardedLog {
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Log logger = Log.of(GuardedLog.class);
 
   private final SegmentedLog log;
   private final Replica replica;
-  private final CountDownLatch closing = new CountDownLatch(1);
+  private final SpaceWait space;
 
   /** Entries before this index may be compacted by a write that is waiting for space. */
   private volatile long compactableBefore;
@@ -36,11 +32,12 @@ public final class GuardedLog {
   public GuardedLog(SegmentedLog log, Replica replica) {
     this.log = log;
     this.replica = replica;
+    this.space = new SpaceWait(replica);
   }
 
   /** Makes current and future writes fail instead of waiting for space. */
   public void stopWaiting() {
-    closing.countDown();
+    space.stop();
   }
 
   /** Takes a supplier so that encoding failures are handled too. */
@@ -59,7 +56,15 @@ public final class GuardedLog {
   }
 
   public boolean truncateAfter(long lastKept) {
-    return write(() -> log.truncateAfter(lastKept));
+    return write(
+        () -> {
+          if (lastKept < log.firstIndex() - 1 && log.firstIndex() <= compactableBefore) {
+            // A blocked write has already done the compaction that is queued behind this call.
+            log.reset(lastKept + 1);
+          } else {
+            log.truncateAfter(lastKept);
+          }
+        });
   }
 
   public boolean reset(long nextIndex) {
@@ -68,7 +73,18 @@ public final class GuardedLog {
 
   private boolean write(Runnable step) {
     try {
-      return retryUntilSpace(step);
+      space.retry(
+          repeated -> {
+            if (repeated) {
+              // A snapshot can cover entries that are still queued, and these must continue the
+              // log.
+              log.truncateBefore(Math.min(compactableBefore, log.lastIndex() + 1));
+            }
+            step.run();
+          });
+      return true;
+    } catch (DiskFullException closing) {
+      return false;
     } catch (HoldfastException e) {
       replica.stopped(e);
       return false;
@@ -85,36 +101,5 @@ public final class GuardedLog {
    */
   public void allowCompactionBefore(long firstKept) {
     compactableBefore = firstKept;
-  }
-
-  private boolean retryUntilSpace(Runnable step) {
-    boolean waited = false;
-    while (true) {
-      try {
-        if (waited) {
-          log.truncateBefore(Math.max(compactableBefore, log.firstIndex()));
-        }
-        step.run();
-        if (waited) {
-          replica.diskHasRoom();
-        }
-        return true;
-      } catch (DiskFullException e) {
-        waited = true;
-        replica.diskFull(e);
-        if (awaitClose()) {
-          return false;
-        }
-      }
-    }
-  }
-
-  private boolean awaitClose() {
-    try {
-      return closing.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return true;
-    }
   }
 }

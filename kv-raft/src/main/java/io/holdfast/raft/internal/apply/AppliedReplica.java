@@ -157,6 +157,11 @@ public final class AppliedReplica implements Replica {
     return restoring;
   }
 
+  /** Returns whether a write is waiting for space. */
+  public boolean isDiskFull() {
+    return full.get();
+  }
+
   public long appliedIndex() {
     return appliedIndex;
   }

@@ -3,9 +3,11 @@ package io.holdfast.raft.internal.disk;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.ForwardingDisk;
+import io.holdfast.raft.storage.internal.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps a store working while its process has no file descriptor left, which is temporary and no
@@ -30,6 +33,7 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
   }
 
   private final Deque<Closeable> spares = new ArrayDeque<>();
+  private final AtomicInteger waiting = new AtomicInteger();
   private boolean active;
   private boolean warned;
 
@@ -85,6 +89,18 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
   @Override
   protected DiskFile around(Path path, DiskFile file) {
     return new ForwardingFile(file) {
+      /** A read opens the file again after an interrupt. */
+      @Override
+      public void read(ByteBuffer into, long position) throws IOException {
+        int start = into.position();
+        var unused =
+            insist(
+                () -> {
+                  super.read(into.position(start), position);
+                  return into;
+                });
+      }
+
       @Override
       public void close() throws IOException {
         super.close();
@@ -98,29 +114,13 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
       try {
         return opening.run();
       } catch (FileSystemException e) {
-        // A failed sync is a plain IOException, and must never be repeated.
-        if (!isShortage(e) || !isActive()) {
+        if (!Shortage.ofDescriptors(e) || !isActive()) {
           throw e;
         }
         if (!releaseSpare()) {
           pause();
         }
       }
-    }
-  }
-
-  /** Also tries to open another file, because the error message may be localized. */
-  private static boolean isShortage(FileSystemException failure) {
-    if (String.valueOf(failure.getReason()).contains("Too many open files")) {
-      return true;
-    }
-    try {
-      FileChannel.open(NULL_DEVICE).close();
-      return false;
-    } catch (IOException e) {
-      return e instanceof FileSystemException same
-          && failure.getReason() != null
-          && failure.getReason().equals(same.getReason());
     }
   }
 
@@ -142,12 +142,20 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
     return true;
   }
 
-  private static void pause() throws InterruptedIOException {
+  /** Returns whether an operation is waiting for a descriptor. */
+  boolean isWaiting() {
+    return waiting.get() > 0;
+  }
+
+  private void pause() throws InterruptedIOException {
+    waiting.incrementAndGet();
     try {
       Thread.sleep(RETRY_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for a file descriptor");
+    } finally {
+      waiting.decrementAndGet();
     }
   }
 

@@ -6,10 +6,10 @@ import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.internal.disk.DescriptorReserve;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
+import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.link.PeerLink;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the node's cluster identity, or null if standalone
  * @param storage the open files, which the log takes ownership of
- * @param descriptors started and closed by the log
+ * @param disk started and closed by the log
  * @param faults reports fatal storage errors
  * @param scheduler runs ticks and snapshots; closed by the caller
  * @param onFatal see {@code DurableStoreOptions.onFatal}
@@ -29,7 +29,7 @@ public record LogContext(
     @Nullable NodeIdentity identity,
     NodeStorage storage,
     SyncMonitor syncs,
-    DescriptorReserve descriptors,
+    WaitingDisk disk,
     FaultRelay faults,
     Durability durability,
     LogSettings settings,

@@ -32,6 +32,7 @@ public final class MaintenanceTasks implements AutoCloseable {
   private final LeaderState leaderState;
   private final AppliedReplica replica;
   private final StateComparison comparison;
+  private final ProgressMonitor progress;
   private final Supplier<ConsensusGroup> group;
   private final SpaceReclaimer reclaimer;
   private final Repeating ticks;
@@ -53,6 +54,7 @@ public final class MaintenanceTasks implements AutoCloseable {
       LeaderState leaderState,
       AppliedReplica replica,
       StateComparison comparison,
+      ProgressMonitor progress,
       Runnable sampleDisk,
       Supplier<ConsensusGroup> group,
       Consumer<HoldfastException> stop) {
@@ -62,6 +64,7 @@ public final class MaintenanceTasks implements AutoCloseable {
     this.leaderState = leaderState;
     this.replica = replica;
     this.comparison = comparison;
+    this.progress = progress;
     this.group = group;
     this.stop = stop;
     var scheduler = spec.scheduler();
@@ -103,6 +106,7 @@ public final class MaintenanceTasks implements AutoCloseable {
     }
     reclaimer.poll();
     writes.giveUpOld();
+    progress.poll();
   }
 
   private void makeRoom(Runnable over) {

@@ -67,7 +67,7 @@ public final class LeaderContact implements AutoCloseable {
   public @Nullable UnavailableException refusal() {
     return lostFor(limit)
         ? new UnavailableException(
-            "this node has not reached a leader for %s; check the connections between the nodes"
+            "this node has not reached a leader for %s, or is behind it; check its log and the connections between the nodes"
                 .formatted(DurationText.display(limit)))
         : null;
   }

@@ -103,7 +103,7 @@ public final class AtomicFile {
       file.read(bytes, 0);
       return bytes.flip();
     } catch (IOException e) {
-      throw new DamagedFileException(path, 0, "cannot be read: " + e, e);
+      throw Shortage.unreadable(path, e);
     }
   }
 
@@ -113,21 +113,23 @@ public final class AtomicFile {
     bytes.putLong(magic).putInt(version).putLong(owner).putInt(body.length).put(body);
     bytes.putInt(crc(bytes, bytes.position()));
     var temporary = path.resolveSibling(path.getFileName() + TEMPORARY);
-    prepare(temporary, bytes.flip());
+    replace(temporary, bytes.flip());
     try {
-      disk.rename(temporary, path);
       disk.syncFolder(folder());
     } catch (IOException e) {
       throw latch.failed("replacing a file", path, e);
     }
   }
 
-  private void prepare(Path temporary, ByteBuffer bytes) {
+  private void replace(Path temporary, ByteBuffer bytes) {
     try {
       disk.delete(temporary);
-      try (var file = disk.create(temporary)) {
-        file.write(bytes, 0);
-        file.sync();
+      try {
+        try (var file = disk.create(temporary)) {
+          file.write(bytes, 0);
+          file.sync();
+        }
+        disk.rename(temporary, path);
       } catch (NoSpaceException e) {
         disk.delete(temporary);
         throw new DiskFullException(

@@ -76,6 +76,8 @@ public final class FaultLatch {
     if (cause instanceof OutOfMemoryError) {
       return "the JVM ran out of memory: raise -Xmx or -XX:MaxDirectMemorySize, then restart";
     }
-    return cause instanceof IOException ? "fix the disk, then restart" : "restart the node";
+    return cause instanceof IOException failure
+        ? Shortage.remedy(failure, "fix the disk") + ", then restart"
+        : "restart the node";
   }
 }

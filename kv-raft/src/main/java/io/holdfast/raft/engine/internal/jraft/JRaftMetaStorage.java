@@ -5,22 +5,44 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.engine.internal.SpaceWait;
+import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.VoteFile;
 import io.holdfast.raft.storage.VoteFile.Vote;
 
 /**
  * Adapts {@link VoteFile} to JRaft, under JRaft's lock. JRaft only logs a failure to persist a
- * vote, so this class stops the node before returning.
+ * vote, so this class stops the node before returning. On a full disk it waits, and the lock keeps
+ * the node from acting on a term or vote that is not stored.
  */
 public final class JRaftMetaStorage implements RaftMetaStorage {
   private final VoteFile file;
   private final Replica replica;
   private final ElectionTimes times;
+  private final SpaceWait space;
+  private volatile boolean started;
+  private volatile boolean blocked;
 
   public JRaftMetaStorage(VoteFile file, Replica replica, ElectionTimes times) {
     this.times = times;
     this.file = file;
     this.replica = replica;
+    this.space = new SpaceWait(replica);
+  }
+
+  /** Lets writes wait for space. During startup they fail, because nothing could end the wait. */
+  public void allowWaiting() {
+    started = true;
+  }
+
+  /** Makes current and future writes fail instead of waiting for space. */
+  public void stopWaiting() {
+    space.stop();
+  }
+
+  /** Returns whether JRaft has a term or vote that could not be stored. */
+  boolean isBlocked() {
+    return blocked;
   }
 
   ElectionTimes times() {
@@ -77,13 +99,27 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
 
   private boolean write(Vote vote) {
     try {
-      long began = System.nanoTime();
-      file.write(vote);
-      times.written(began);
+      if (started) {
+        space.retry(repeated -> store(vote));
+      } else {
+        store(vote);
+      }
       return true;
     } catch (HoldfastException e) {
       replica.stopped(e);
       return false;
     }
+  }
+
+  private void store(Vote vote) {
+    long began = System.nanoTime();
+    try {
+      file.write(vote);
+    } catch (DiskFullException e) {
+      blocked = true;
+      throw e;
+    }
+    blocked = false;
+    times.written(began);
   }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class JRaftRequestHandler implements PeerRequests {
   private static final int MAX_QUICK_BYTES = 64 << 10;
   private final RaftServerService node;
+  private final FollowerAppends appends;
+  private final JRaftMetaStorage votes;
   private final PreVotes preVotes;
   private final ReadIndexGuard reads;
   private final ReadRounds rounds;
@@ -32,6 +34,8 @@ public final class JRaftRequestHandler implements PeerRequests {
 
   public JRaftRequestHandler(
       RaftServerService node,
+      FollowerAppends appends,
+      JRaftMetaStorage votes,
       PreVotes preVotes,
       ReadIndexGuard reads,
       ReadRounds rounds,
@@ -42,6 +46,8 @@ public final class JRaftRequestHandler implements PeerRequests {
     this.loading = loading;
     this.monitor = monitor;
     this.node = node;
+    this.appends = appends;
+    this.votes = votes;
     this.preVotes = preVotes;
     this.reads = reads;
     this.rounds = rounds;
@@ -51,7 +57,9 @@ public final class JRaftRequestHandler implements PeerRequests {
 
   @Override
   public boolean takesLong(Message request) {
-    return request instanceof RpcRequests.InstallSnapshotRequest
+    // Otherwise requests would pile up behind the one that waits to store its term.
+    return (votes.isBlocked() && !isQuick(request))
+        || request instanceof RpcRequests.InstallSnapshotRequest
         || request instanceof RpcRequests.GetFileRequest;
   }
 
@@ -68,6 +76,10 @@ public final class JRaftRequestHandler implements PeerRequests {
 
   @Override
   public void handle(Message request, Consumer<Message> answer) {
+    if (votes.isBlocked() && !(request instanceof BytesValue)) {
+      answer.accept(busy("there is no disk space to store the term"));
+      return;
+    }
     Message reply = begin(request, answer);
     if (request instanceof RpcRequests.AppendEntriesRequest append && reply == null) {
       replica.received(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
@@ -81,8 +93,7 @@ public final class JRaftRequestHandler implements PeerRequests {
   /** Returns the response, or null if it will be sent asynchronously. */
   private @Nullable Message begin(Message request, Consumer<Message> answer) {
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
-      return node.handleAppendEntriesRequest(
-          append, later(answer, RpcRequests.AppendEntriesResponse.getDefaultInstance()));
+      return appends.handle(append, answer);
     }
     if (request instanceof RpcRequests.RequestVoteRequest vote) {
       return vote.getPreVote() ? preVotes.answer(vote) : node.handleRequestVoteRequest(vote);
@@ -137,7 +148,15 @@ public final class JRaftRequestHandler implements PeerRequests {
             "no thread is available");
   }
 
-  private static RpcRequestClosure later(Consumer<Message> answer, Message kind) {
+  /** Returns a reply to any Raft request that makes its sender retry later. */
+  static Message busy(String reason) {
+    return RpcRequests.ErrorResponse.newBuilder()
+        .setErrorCode(RaftError.EBUSY.getNumber())
+        .setErrorMsg(reason)
+        .build();
+  }
+
+  static RpcRequestClosure later(Consumer<Message> answer, Message kind) {
     return new RpcRequestClosure(new AnswerContext(answer), kind);
   }
 

@@ -32,6 +32,10 @@ record NodeIndexes(BallotBox ballots, FSMCaller machine) {
     return ballots.getLastCommittedIndex();
   }
 
+  long applied() {
+    return machine.getLastAppliedIndex();
+  }
+
   /** Reports the applied index now, and then on the apply thread after each batch of entries. */
   void onApplied(LongConsumer listener) {
     machine.addLastAppliedLogIndexListener(listener::accept);

@@ -117,6 +117,7 @@ public final class SegmentAllocator {
 
   private Segment place(Path temporary, SegmentHeader header) {
     var path = folder.resolve(SegmentHeader.fileName(header.sequence()));
+    long freedBefore = room.freed();
     try {
       try (var file = disk.open(temporary)) {
         file.write(header.encode(), 0);
@@ -125,6 +126,10 @@ public final class SegmentAllocator {
       disk.rename(temporary, path);
       disk.syncFolder(folder);
       return new Segment(path, disk.open(path), header);
+    } catch (NoSpaceException e) {
+      // The file keeps its temporary name, and the next attempt rewrites its header.
+      room.refused(freedBefore);
+      throw noSpace(header.bytes(), e);
     } catch (IOException e) {
       throw latch.failed("creating a segment", path, e);
     }
@@ -140,14 +145,18 @@ public final class SegmentAllocator {
     } catch (NoSpaceException e) {
       room.refused(freedBefore);
       giveUp(path, e);
-      throw new DiskFullException(
-          ("no space for a log segment of %d bytes at %s: nothing was written; free space "
-                  + "to resume writes")
-              .formatted(bytes, folder),
-          e);
+      throw noSpace(bytes, e);
     } catch (IOException e) {
       throw latch.failed("preparing a segment", path, e);
     }
+  }
+
+  private DiskFullException noSpace(int bytes, NoSpaceException cause) {
+    return new DiskFullException(
+        ("no space for a log segment of %d bytes at %s: nothing was written; free space "
+                + "to resume writes")
+            .formatted(bytes, folder),
+        cause);
   }
 
   private static void zero(DiskFile file, int bytes) throws IOException {

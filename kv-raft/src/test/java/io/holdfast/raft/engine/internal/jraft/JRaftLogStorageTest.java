@@ -141,6 +141,35 @@ class JRaftLogStorageTest {
     }
   }
 
+  @Test
+  @Tag("G15")
+  void shouldFinishQueuedWritesAfterASnapshotHasOvertakenABlockedAppend() {
+    var disk = new SimulatedDisk();
+    try (var kept = open(disk)) {
+      var waits = new Waits();
+      var log = new JRaftLogStorage(kept, waits, new SoleVoter(SELF, voters -> {}));
+      waits.onFull =
+          () -> {
+            log.allowCompactionBefore(100);
+            disk.capacity(Long.MAX_VALUE);
+          };
+      disk.capacity(disk.used());
+      while (waits.told.isEmpty()) {
+        assertTrue(log.appendEntry(data(kept.lastIndex() + 1)));
+      }
+      assertTrue(kept.firstIndex() > 3);
+
+      // A new leader had replaced these entries before the snapshot was taken.
+      assertTrue(log.truncateSuffix(1));
+      assertTrue(log.appendEntry(data(2)));
+      assertEquals(2, kept.lastIndex());
+      assertTrue(log.truncatePrefix(100));
+    }
+    try (var reopened = open(disk)) {
+      assertEquals(100, reopened.firstIndex());
+    }
+  }
+
   /** Takes a full disk as it comes. */
   private static final class Waits extends Unused {
     private final List<String> told = new ArrayList<>();

@@ -79,6 +79,21 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: [{labels: '{alertname="HoldfastAbsent"}', value: 1}]
+  # n1 is idle, n2 lags but advances, and n3 stops.
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_problems', values: 0x31}
+      - {series: 'holdfast_cluster_replication_lag{instance="n1"}', values: 0x31}
+      - {series: 'holdfast_log_last{instance="n1"}', values: 7x31}
+      - {series: 'holdfast_cluster_replication_lag{instance="n2"}', values: 3x31}
+      - {series: 'holdfast_log_last{instance="n2"}', values: 0+9x31}
+      - {series: 'holdfast_cluster_replication_lag{instance="n3"}', values: 0x10 1x20}
+      - {series: 'holdfast_log_last{instance="n3"}', values: 0+9x10 90x20}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{labels: '{alertname="HoldfastFollowerStuck",instance="n3"}', value: 1}]
   # Cluster a loses one node and then the other, while b stays healthy.
   - interval: 1m
     input_series:

@@ -34,6 +34,12 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: This node does not answer scrapes. Check its process and log.
+        - alert: HoldfastFollowerStuck
+          expr: holdfast_cluster_replication_lag > 0 and changes(holdfast_log_last[2m]) == 0
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: "Node {{ $labels.instance }} is behind the leader and stores no new entries. Its log names the cause."
         - alert: HoldfastFrequentElections
           expr: increase(holdfast_cluster_leader_changes_total[15m]) > 4
           for: 1m

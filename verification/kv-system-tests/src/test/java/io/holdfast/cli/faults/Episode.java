@@ -110,6 +110,11 @@ final class Episode {
   List<String> settle() throws InterruptedException {
     var wrong = new ArrayList<String>();
     awaitWhole(wrong);
+    try {
+      cluster.awaitCaughtUp();
+    } catch (IOException behind) {
+      wrong.add(String.valueOf(behind.getMessage()));
+    }
     awaitWrites(wrong);
     return wrong;
   }

@@ -61,6 +61,14 @@ enum Fault {
   FLOOD,
   /** One sync of a node fails, and the node ends. */
   FAILED_SYNC,
+  /** A follower's volume has no blocks or inodes left. */
+  FULL_FOLLOWER,
+  /** The same at the leader. */
+  FULL_LEADER,
+  /** The same at all nodes. */
+  FULL_ALL,
+  /** A node cannot open a file or a connection. */
+  NO_DESCRIPTORS,
   /** A node starts again with its clock an hour ahead, or behind. */
   CLOCK,
   /** One bit of one file of a node that is down is another one. */
@@ -80,7 +88,12 @@ enum Fault {
       EnumSet.of(ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER, DROP_CLIENTS);
 
   private static final Set<Fault> WITHOUT_MAJORITY =
-      EnumSet.of(KILL_ALL, CUTS, REMOVE_NODE, MOVE_NODE);
+      EnumSet.of(KILL_ALL, CUTS, REMOVE_NODE, MOVE_NODE, FULL_ALL);
+
+  /** Returns whether the nodes must run on {@link Volumes}. */
+  boolean needsVolumes() {
+    return this == FULL_FOLLOWER || this == FULL_LEADER || this == FULL_ALL;
+  }
 
   /** Whether it leaves all processes as they are, so that one of them can be hit as well. */
   boolean leavesProcessesAlone() {
@@ -150,6 +163,11 @@ enum Fault {
       case BULK_WRITES -> LoadFaults.bulkWrites(cluster);
       case FLOOD -> LoadFaults.flood(cluster, follower(leader(cluster)));
       case FAILED_SYNC -> DiskFaults.failedSync(cluster, any);
+      case FULL_FOLLOWER ->
+          Exhaustion.fullVolume(cluster, List.of(follower(leader(cluster))), random);
+      case FULL_LEADER -> Exhaustion.fullVolume(cluster, List.of(leader(cluster)), random);
+      case FULL_ALL -> Exhaustion.fullVolume(cluster, List.of(1, 2, 3), random);
+      case NO_DESCRIPTORS -> Exhaustion.noDescriptors(cluster, any, random);
       case FLIP -> DiskFaults.flip(cluster, any, random);
       case TRUNCATE -> DiskFaults.truncate(cluster, any, random);
       case WIPE -> DiskFaults.wipe(cluster, any);

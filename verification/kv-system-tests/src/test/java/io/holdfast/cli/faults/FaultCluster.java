@@ -42,12 +42,14 @@ final class FaultCluster implements AutoCloseable {
   private final Path directory;
   private final FaultNet net;
   private final String jvmOptions;
+  private final @Nullable Volumes volumes;
   private final Map<Integer, ServerProcess> nodes = new ConcurrentHashMap<>();
   private final Map<Integer, String> tokens = new HashMap<>();
   private final Set<Integer> moved = new HashSet<>();
   private final ThreadScheduler scheduler = ThreadScheduler.create("fault-mix");
 
-  private FaultCluster(Path directory, FaultNet net, String jvmOptions) {
+  private FaultCluster(Path directory, FaultNet net, String jvmOptions, @Nullable Volumes volumes) {
+    this.volumes = volumes;
     this.jvmOptions = jvmOptions;
     this.directory = directory;
     this.net = net;
@@ -61,7 +63,13 @@ final class FaultCluster implements AutoCloseable {
   /** Like {@link #start(Path)}, with further options for the JVM of each node. */
   static FaultCluster start(Path directory, String jvmOptions)
       throws IOException, InterruptedException {
-    var cluster = new FaultCluster(directory, FaultNet.open(directory), jvmOptions);
+    return start(directory, jvmOptions, null);
+  }
+
+  /** Like {@link #start(Path, String)}, on the given volumes, if any. */
+  static FaultCluster start(Path directory, String jvmOptions, @Nullable Volumes volumes)
+      throws IOException, InterruptedException {
+    var cluster = new FaultCluster(directory, FaultNet.open(directory), jvmOptions, volumes);
     try {
       cluster.startAll("--new-cluster");
       return cluster;
@@ -76,7 +84,12 @@ final class FaultCluster implements AutoCloseable {
   }
 
   Path data(int node) {
-    return directory.resolve("n" + node);
+    Path data = directory.resolve("n" + node);
+    return volumes == null ? data : volumes.outside(data);
+  }
+
+  @Nullable Volumes volumes() {
+    return volumes;
   }
 
   String url(int node) {
@@ -104,7 +117,8 @@ final class FaultCluster implements AutoCloseable {
 
   private ServerProcess start(int node, List<String> environment, String... more)
       throws IOException {
-    var program = new ArrayList<>(List.of("env"));
+    var program = new ArrayList<String>(volumes == null ? List.of() : volumes.enter());
+    program.add("env");
     program.add("JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + net.hosts(node) + " " + jvmOptions);
     program.addAll(environment);
     var options = new ArrayList<>(List.of("--host", net.host(node), "--node", "n" + node));
@@ -120,7 +134,10 @@ final class FaultCluster implements AutoCloseable {
     options.addAll(List.of(more));
     ServerProcess started =
         ServerProcess.startUnder(
-            program, data(node), net.clientPort(node), options.toArray(String[]::new));
+            program,
+            directory.resolve("n" + node),
+            net.clientPort(node),
+            options.toArray(String[]::new));
     nodes.put(node, started);
     return started;
   }
@@ -255,12 +272,13 @@ final class FaultCluster implements AutoCloseable {
         .anyMatch(each -> each.name().equals("n" + node) && List.of(roles).contains(each.role()));
   }
 
+  /** Keeps the directory itself, which can be a mount point. */
   private static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
     }
     try (Stream<Path> all = Files.walk(directory)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+      for (Path each : all.skip(1).sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(each);
       }
     }
@@ -346,6 +364,20 @@ final class FaultCluster implements AutoCloseable {
     } catch (HoldfastException away) {
       return null;
     }
+  }
+
+  /** Waits until every node is ready, and has applied what any node has applied by now. */
+  void awaitCaughtUp() throws IOException, InterruptedException {
+    long index =
+        insist(1, "reading the status", RemoteCluster::status).nodes().stream()
+            .mapToLong(each -> each.applied())
+            .max()
+            .orElseThrow();
+    await(
+        1,
+        "every node to reach entry " + index,
+        status ->
+            status.nodes().stream().allMatch(each -> each.ready() && each.applied() >= index));
   }
 
   /** Whether all three have a vote, and answer, as each of them tells; why not, otherwise. */

@@ -63,7 +63,9 @@ final class FaultMix {
     // Flight Recorder costs each start of a node about a second of CPU, so a short mix goes
     // without.
     String options = time.toMinutes() >= 2 ? EventLoopAgent.install(directory) : "";
-    try (var cluster = FaultCluster.start(directory, options)) {
+    try (var volumes =
+            kinds.stream().anyMatch(Fault::needsVolumes) ? Volumes.mount(directory) : null;
+        var cluster = FaultCluster.start(directory, options, volumes)) {
       while (goesOn()) {
         play(cluster);
       }

@@ -15,6 +15,7 @@ import io.holdfast.raft.internal.disk.DiskWatchdog;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.LogMeters;
 import io.holdfast.raft.internal.disk.MeteredDisk;
+import io.holdfast.raft.internal.disk.PinnedDisk;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
@@ -40,6 +41,7 @@ public final class DurableStore {
   private static final Log logger = Log.of(DurableStore.class);
 
   private static final Duration CERTIFICATE_POLL = Duration.ofSeconds(2);
+  private static final Duration DIRECTORY_POLL = Duration.ofSeconds(1);
 
   private DurableStore() {}
 
@@ -116,9 +118,13 @@ public final class DurableStore {
     var onFatal = new FirstOnly(options.onFatal());
     var faults = new FaultRelay();
     StorageListener listener = listener(options);
+    // Innermost, so that an operation which has waited is checked again.
+    var pinned = new PinnedDisk(options.disk(), options.dataDirectory());
+    var place =
+        new Repeating(
+            "check the data directory", scheduler, DIRECTORY_POLL, () -> pinned.poll(faults));
     var disk =
-        new WatchedDisk(
-            options.meters() == null ? options.disk() : new MeteredDisk(options.disk(), listener));
+        new WatchedDisk(options.meters() == null ? pinned : new MeteredDisk(pinned, listener));
     var watch =
         new DiskWatchdog(
             scheduler,
@@ -142,9 +148,11 @@ public final class DurableStore {
     Runnable stopTasks =
         () -> {
           watch.close();
+          place.close();
           certificates.close();
         };
     watch.start();
+    place.start();
     if (tls != null) {
       certificates.start();
     }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.PinnedPath;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.internal.Shortage;
 import java.io.Closeable;
@@ -36,11 +37,13 @@ final class DirectoryLock implements AutoCloseable {
   private final Path holder;
   private final FileChannel channel;
   private final FileLock lock;
+  private final PinnedPath place;
 
   private DirectoryLock(Path holder, FileChannel channel, FileLock lock) {
     this.holder = holder;
     this.channel = channel;
     this.lock = lock;
+    this.place = PinnedPath.of(holder.resolveSibling(NAME));
   }
 
   /** Acquires the lock, or throws an exception that names its holder. */
@@ -164,7 +167,10 @@ final class DirectoryLock implements AutoCloseable {
       }
       UNWRITTEN.remove(holder);
       try (channel) {
-        Files.deleteIfExists(holder);
+        // In a directory that has taken this one's place, the file names another process.
+        if (!place.isReplaced() || read(holder).equals(self())) {
+          Files.deleteIfExists(holder);
+        }
         lock.release();
       } catch (IOException e) {
         if (Shortage.ofSpace(e)) {

@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.consumer;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.PinnedPath;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
@@ -35,11 +36,16 @@ public final class ConsumerFile {
   private static final int GROWTH_TO_REWRITE = 3;
 
   private final Path path;
+
+  /** The data directory, since the file's own folder may not exist yet. */
+  private final PinnedPath directory;
+
   private long sizeWhenWritten;
   private long size;
 
   public ConsumerFile(Path path) {
     this.path = path;
+    this.directory = PinnedPath.of(path.toAbsolutePath().resolve("../..").normalize());
   }
 
   /** Reads all checkpoints, skipping truncated or corrupt lines. */
@@ -92,6 +98,7 @@ public final class ConsumerFile {
   }
 
   void append(List<Map<String, Object>> lines) throws IOException {
+    checkDirectory();
     byte[] bytes = bytes(lines);
     Path folder = path.getParent();
     if (size == 0 && folder != null) {
@@ -103,6 +110,7 @@ public final class ConsumerFile {
 
   /** Atomically replaces the file's contents. */
   void rewrite(List<Map<String, Object>> lines) throws IOException {
+    checkDirectory();
     byte[] bytes = bytes(lines);
     Path fresh = path.resolveSibling(path.getFileName() + ".new");
     write(
@@ -114,6 +122,12 @@ public final class ConsumerFile {
     Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     size = bytes.length;
     sizeWhenWritten = size;
+  }
+
+  private void checkDirectory() throws IOException {
+    if (directory.isReplaced()) {
+      throw new IOException("the data directory was moved, replaced or mounted over");
+    }
   }
 
   private static void write(Path file, byte[] bytes, StandardOpenOption... options)

@@ -4,6 +4,7 @@ import io.holdfast.raft.engine.Member;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -20,10 +21,11 @@ final class VoterPlanner {
   /**
    * Returns the next voter set, or {@code voters} if no change is possible yet.
    *
-   * <p>A node is added once it is reachable, and a node it replaces is removed only afterward.
-   * Voters change one at a time: JRaft confirms reads with only the new configuration during a
-   * change, which is safe only if the majorities overlap. A sole voter can add several at once, and
-   * waits for two if more are planned, because a two-voter cluster tolerates no failure.
+   * <p>A node is added once it is reachable. If the voter that it replaces is unreachable, that one
+   * is removed first, because it only raises the majority. At least two voters stay. Voters change
+   * one at a time: JRaft confirms reads with only the new configuration during a change, which is
+   * safe only if the majorities overlap. A sole voter can add several at once, and waits for two if
+   * more are planned, because a two-voter cluster tolerates no failure.
    *
    * @param wanted the desired voters
    * @param reached tests whether a node is reachable
@@ -36,6 +38,14 @@ final class VoterPlanner {
             .toList();
     if (voters.size() == 1 && wanted.size() > 2 && coming.size() == 1) {
       return voters;
+    }
+    Optional<Member> replaced =
+        voters.stream()
+            .filter(old -> coming.stream().anyMatch(each -> each.number() == old.number()))
+            .filter(reached.negate())
+            .min(ORDER);
+    if (replaced.isPresent() && voters.size() > 2) {
+      return without(voters, replaced.get());
     }
     if (!coming.isEmpty()) {
       return with(voters, voters.size() == 1 ? coming : coming.subList(0, 1));

@@ -1,13 +1,19 @@
 package io.holdfast.raft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.engine.Member;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("G32")
 class VoterPlannerTest {
@@ -41,9 +47,10 @@ class VoterPlannerTest {
   }
 
   @Test
-  void shouldKeepAReplacedVoterUntilItsSuccessorJoins() {
+  void shouldRemoveADeadVoterOnceItsSuccessorIsReachable() {
     assertEquals(members("1 2 3"), next("1 2 3", "1 2.1 3", NOBODY));
-    assertEquals(members("1 2 2.1 3"), next("1 2 3", "1 2.1 3", members("2.1")));
+    assertEquals(members("1 3"), next("1 2 3", "1 2.1 3", members("2.1")));
+    assertEquals(members("1 2.1 3"), next("1 3", "1 2.1 3", members("2.1")));
     assertEquals(members("1 2.1 3"), next("1 2 2.1 3", "1 2.1 3", NOBODY));
   }
 
@@ -68,5 +75,50 @@ class VoterPlannerTest {
   @Test
   void shouldNeverRemoveTheLastVoter() {
     assertEquals(members("1"), next("1", "2", NOBODY));
+  }
+
+  @Test
+  void shouldAddTheSuccessorFirstIfTheReplacedVoterIsReachableOrOneOfTwo() {
+    assertEquals(members("1 2 2.1 3"), next("1 2 3", "1 2.1 3", members("2 2.1")));
+    assertEquals(members("1 2 2.1"), next("1 2", "1 2.1", members("2.1")));
+  }
+
+  /** Any nodes, the leader and the successors among them, may be down at each step. */
+  @ParameterizedTest
+  @CsvSource({"1 2 3, 1 2 3.1", "1 2 3 4 5, 1 2 3 4 5.1", "1 2 3 4 5, 1 2 3 4.1 5.1"})
+  void shouldSurviveDuringAHealWhatItSurvivedBefore(String before, String after) {
+    Set<Member> wanted = members(after);
+    var states = new ArrayList<>(List.of(members(before)));
+    for (int i = 0; i < states.size(); i++) {
+      Set<Member> voters = states.get(i);
+      for (Set<Member> running : subsets(wanted)) {
+        if (hasMajority(members(before), running)) {
+          assertTrue(hasMajority(voters, running), running + " is no majority of " + voters);
+        }
+        Set<Member> next = VoterPlanner.next(voters, wanted, running::contains);
+        assertTrue(next.size() >= 2 && Math.abs(next.size() - voters.size()) <= 1, next::toString);
+        if (!states.contains(next)) {
+          states.add(next);
+        }
+      }
+      assertEquals(
+          voters.equals(wanted),
+          VoterPlanner.next(voters, wanted, wanted::contains).equals(voters));
+    }
+    assertTrue(states.contains(wanted));
+  }
+
+  private static boolean hasMajority(Set<Member> voters, Set<Member> running) {
+    return voters.stream().filter(running::contains).count() > voters.size() / 2;
+  }
+
+  private static List<Set<Member>> subsets(Set<Member> all) {
+    return IntStream.range(0, 1 << all.size())
+        .mapToObj(
+            bits ->
+                all.stream()
+                    .filter(each -> ((bits >> (each.number() - 1)) & 1) == 1)
+                    .collect(Collectors.toSet()))
+        .toList();
   }
 }

@@ -206,8 +206,8 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     if (known.isEmpty()) {
       // A higher number may belong to a newer list that this node has not seen.
       return peer.number() < nextNumber
-          ? ("node %d was removed from the cluster: to rejoin, add it again with an empty "
-                  + "directory")
+          ? ("node %d was removed from the cluster: to rejoin, run 'holdfast cluster add', and start"
+                  + " it on an empty directory with --join and the new token")
               .formatted(peer.number())
           : null;
     }

@@ -139,7 +139,9 @@ final class ClusterFiles {
       try (var present = Files.list(directory)) {
         if (present.findAny().isPresent()) {
           throw new AlreadyExistsException(
-              directory + " is not empty, and keys are never replaced: choose a new directory");
+              directory
+                  + " is not empty, and keys are never replaced: choose a new directory, or"
+                  + " empty this one if it is left over from an interrupted 'cluster init'");
         }
       }
     }

@@ -194,7 +194,12 @@ public final class ConsumerListing {
   }
 
   private record Collector(Sink sink, AtomicLong seen, CompletableFuture<Long> done)
-      implements WatchListener {
+      implements WatchListener, StallDetector.ProgressListener {
+    @Override
+    public void onProgress() {
+      seen.incrementAndGet();
+    }
+
     @Override
     public void onEntry(Entry entry) {
       if (!done.isDone()) {

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A watch built on successive server consumers, each resuming after the last delivered revision
  * (guarantees G20 to G23). A missed delivery, a reconnect or 2.5 heartbeat intervals of silence
- * replace the consumer. Lost history or a recreated bucket triggers a resync.
+ * replace the consumer, and on NATS so does a stall before the sync. Lost history or a recreated
+ * bucket triggers a resync.
  *
  * <p>State and listener calls are confined to the mailbox. Only the future, the revision, {@code
  * activeNanos} and {@code closed}, which is checked before each listener call, are shared.
@@ -68,6 +69,7 @@ final class RemoteWatch implements Watch {
   private boolean infoRequested;
 
   private final IdleTimer idleTimer;
+  private final StallDetector stalls;
   private Cancellation retryTimer = () -> {};
 
   /** {@code listenerExecutor} runs the mailbox and therefore the listener. */
@@ -84,6 +86,11 @@ final class RemoteWatch implements Watch {
     this.calls = new ListenerCall("bucket '" + bucket + "'", manager.scheduler().clock());
     this.filters = KeyFilters.of(options.filters());
     this.position = new WatchPosition(options.start());
+    this.stalls =
+        new StallDetector(
+            listener instanceof StallDetector.ProgressListener timed
+                ? timed::onProgress
+                : () -> {});
     this.backoff = manager.backoff();
     this.mailbox = new Mailbox(listenerExecutor, manager::failed);
     this.activeNanos = manager.scheduler().clock().nanos();
@@ -197,6 +204,7 @@ final class RemoteWatch implements Watch {
             request,
             message -> ifCurrent(expectedGeneration, () -> received(message)));
     feed = opened;
+    stalls.reset();
     idleTimer.markActive();
     var message = request.create();
     manager
@@ -288,6 +296,8 @@ final class RemoteWatch implements Watch {
     } else if (ConsumerSubscription.isHeartbeat(message)) {
       onHeartbeat(
           ConsumerSubscription.scannedRevision(message), ConsumerSubscription.isStalled(message));
+    } else {
+      stalls.reset();
     }
   }
 
@@ -301,6 +311,12 @@ final class RemoteWatch implements Watch {
     }
     if (manager.server().holdfast()) {
       position.advance(revision);
+    } else if (stalled || position.synced()) {
+      stalls.reset();
+    } else if (stalls.idleAt(revision)) {
+      log.info("Restarting the watch of bucket '{}', which stalled before it was synced", bucket);
+      position.stalled();
+      restart();
     }
   }
 
@@ -310,6 +326,7 @@ final class RemoteWatch implements Watch {
       restart();
       return;
     }
+    stalls.delivered(delivery.revision());
     if (delivery.revision() > position.revision()) {
       Entry entry =
           StoredMessage.delivered(

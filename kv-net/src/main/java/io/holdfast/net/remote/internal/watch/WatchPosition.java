@@ -23,6 +23,7 @@ final class WatchPosition {
   private long incarnation = -1;
   private boolean listing;
   private boolean synced;
+  private boolean stalled;
 
   WatchPosition(Start start) {
     this.start = start;
@@ -98,10 +99,19 @@ final class WatchPosition {
    * #revision}.
    */
   Policy policy(boolean relisted) {
-    if (!freshListing()) {
-      return Policy.FROM;
+    if (start instanceof Start.History && !relisted) {
+      return freshListing() ? Policy.ALL : Policy.FROM;
     }
-    return start instanceof Start.History && !relisted ? Policy.ALL : Policy.LATEST;
+    return freshListing() || (listing && stalled) ? Policy.LATEST : Policy.FROM;
+  }
+
+  /**
+   * Makes a listing of the latest entries start again; the watch skips those up to {@link
+   * #revision}. Resuming instead would deliver the old values of deleted keys, whose markers a
+   * compaction may remove before they follow.
+   */
+  void stalled() {
+    stalled = true;
   }
 
   /** Records that all matching entries up to {@code reached} have been delivered. */
@@ -115,6 +125,7 @@ final class WatchPosition {
   /** Marks the initial state as complete. */
   void sync() {
     synced = true;
+    stalled = false;
   }
 
   long incarnation() {

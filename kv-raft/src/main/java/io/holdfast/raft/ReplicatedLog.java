@@ -360,6 +360,11 @@ final class ReplicatedLog implements CommandLog {
     return contact.isIsolated();
   }
 
+  @Override
+  public boolean supportsFormat(int format) {
+    return cluster == null || cluster.isUpgraded();
+  }
+
   /** Handles a peer request. Never called before the group opens. */
   private void asked(byte[] request, Consumer<byte[]> answer) {
     dispatcher.asked(request, answer);

@@ -68,6 +68,18 @@ public sealed interface Command {
   record PurgeEntries(String bucket, String filter, long below, long keep) implements Command {}
 
   /**
+   * Applies the purge of a compaction, unless its bucket was recreated or restored, which gives the
+   * same revisions to other entries. It raises the trace floor to each marker that it removes.
+   * Submit it only when all nodes support format {@value #FORMAT}.
+   *
+   * @param incarnation the bucket's incarnation; a bucket with another counts as not found
+   */
+  record Compact(long incarnation, PurgeEntries purge) implements Command {
+    /** The format that adds this command. It changes no snapshot, so snapshots skip this number. */
+    public static final int FORMAT = 8;
+  }
+
+  /**
    * Expires up to 100,000 overdue entries. Retained for replaying old logs; {@link Expire} replaced
    * it because such large batches delay writes.
    */

@@ -85,10 +85,7 @@ public final class CommandCodec {
       out.varint(remove.revision());
     } else if (command instanceof Command.PurgeEntries purge) {
       out.u8(6);
-      out.string(purge.bucket());
-      out.string(purge.filter());
-      out.varint(purge.below());
-      out.varint(purge.keep());
+      writePurge(out, purge);
     } else if (command instanceof Command.AdvanceTime advance) {
       out.u8(7);
       out.varint(advance.term());
@@ -126,6 +123,10 @@ public final class CommandCodec {
       writeImport(out, entries);
     } else if (command instanceof Command.UpgradeReserve) {
       out.u8(15);
+    } else if (command instanceof Command.Compact compact) {
+      out.u8(16);
+      out.varint(compact.incarnation());
+      writePurge(out, compact.purge());
     } else {
       throw new IllegalArgumentException("cannot encode unknown command: " + command);
     }
@@ -145,7 +146,7 @@ public final class CommandCodec {
       case 3 -> new Command.DeleteBucket(in.string());
       case 4 -> readWrite(in);
       case 5 -> new Command.RemoveRevision(in.string(), in.varint());
-      case 6 -> new Command.PurgeEntries(in.string(), in.string(), in.varint(), in.varint());
+      case 6 -> readPurge(in);
       case 7 -> new Command.AdvanceTime(in.varint());
       case 8 -> new Command.SetQuota(in.fixed64());
       case 9 -> new Command.Expire(in.varint(), in.unsignedInt());
@@ -172,7 +173,8 @@ public final class CommandCodec {
               in.list(
                   () ->
                       new Command.Import.Item(in.varint(), in.fixed64(), OperationCodec.read(in))));
-      default -> throw in.unknown("command tag", 1, tag, "1 to 15");
+      case 16 -> new Command.Compact(in.varint(), readPurge(in));
+      default -> throw in.unknown("command tag", 1, tag, "1 to 16");
     };
   }
 
@@ -191,6 +193,17 @@ public final class CommandCodec {
         in.list(() -> OperationCodec.read(in)),
         MessageIdCodec.read(in),
         new LeaseTime(in.fixed64()));
+  }
+
+  private static void writePurge(BinaryWriter out, Command.PurgeEntries purge) {
+    out.string(purge.bucket());
+    out.string(purge.filter());
+    out.varint(purge.below());
+    out.varint(purge.keep());
+  }
+
+  private static Command.PurgeEntries readPurge(BinaryReader in) {
+    return new Command.PurgeEntries(in.string(), in.string(), in.varint(), in.varint());
   }
 
   private static void writeImport(BinaryWriter out, Command.Import entries) {

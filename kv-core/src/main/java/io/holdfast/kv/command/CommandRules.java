@@ -91,6 +91,8 @@ public record CommandRules(int maxCommandBytes) {
       check(update.config());
     } else if (command instanceof Command.PurgeEntries purge) {
       checkText("key filter", purge.filter(), Names.MAX_KEY_BYTES);
+    } else if (command instanceof Command.Compact compact) {
+      checkText("key filter", compact.purge().filter(), Names.MAX_KEY_BYTES);
     }
     long bytes = CommandSize.of(command);
     if (bytes > maxCommandBytes) {

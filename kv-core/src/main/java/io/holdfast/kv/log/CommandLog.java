@@ -67,6 +67,14 @@ public interface CommandLog extends AutoCloseable {
   }
 
   /**
+   * Returns whether all nodes are known to read the commands of a format of this release, such as
+   * {@link Command.Compact#FORMAT}. The default suits a log without other nodes.
+   */
+  default boolean supportsFormat(int format) {
+    return true;
+  }
+
+  /**
    * Completes once all writes acknowledged by any node before this call are visible locally
    * (guarantee G1). Fails with {@link io.holdfast.kv.UnavailableException} if that cannot be
    * confirmed.

@@ -8,6 +8,7 @@ import io.holdfast.kv.watch.KeyFilter;
 import io.holdfast.kv.watch.KeyTrace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Removes entries of a bucket without leaving markers, where its configuration allows it. */
 @FunctionalInterface
@@ -31,6 +32,27 @@ interface Removal {
 
   /** Removes matching entries, oldest first, retaining the newest {@code keep}. */
   static Outcome entries(BucketState bucket, Command.PurgeEntries purge) {
+    return purge(bucket, purge, removed -> {});
+  }
+
+  /** Removes entries like {@link #entries}, if the bucket is the one that the compaction read. */
+  static Outcome compact(BucketState bucket, Command.Compact compact) {
+    if (bucket.id.incarnation() != compact.incarnation()) {
+      return Buckets.notFound(bucket.id.name());
+    }
+    return purge(
+        bucket,
+        compact.purge(),
+        removed -> {
+          // If the key has newer entries, nothing else shows that its history is incomplete.
+          if (!removed.isLive()) {
+            bucket.table.raiseTraceFloor(removed.revision());
+          }
+        });
+  }
+
+  private static Outcome purge(
+      BucketState bucket, Command.PurgeEntries purge, Consumer<StoredEntry> onRemoved) {
     if (bucket.config().flags().denyPurge()) {
       return new Outcome.Refused(Refusal.of(Refusal.Code.PURGE_DISABLED, bucket.id.name()));
     }
@@ -39,6 +61,7 @@ interface Removal {
     long going = matching.size() - Math.max(0, purge.keep());
     for (int i = 0; i < going && matching.get(i).revision() < purge.below(); i++) {
       bucket.remove(matching.get(i));
+      onRemoved.accept(matching.get(i));
       removed++;
     }
     return new Outcome.Removed(removed);

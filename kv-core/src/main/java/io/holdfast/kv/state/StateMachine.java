@@ -263,6 +263,9 @@ public final class StateMachine implements AppliedState {
     if (command instanceof Command.PurgeEntries purge) {
       return removing(purge.bucket(), now, bucket -> Removal.entries(bucket, purge));
     }
+    if (command instanceof Command.Compact compact) {
+      return removing(compact.purge().bucket(), now, bucket -> Removal.compact(bucket, compact));
+    }
     if (command instanceof Command.SetQuota set) {
       buckets.quota.limit(set.bytes());
       return new Outcome.QuotaSet(set.bytes());

@@ -71,6 +71,16 @@ public interface LocalStore extends KeyValueStore {
   }
 
   /**
+   * Checks whether the commands of a format may be submitted.
+   *
+   * @param format a format of this release, such as {@link Command.Compact#FORMAT}
+   * @return whether all nodes are known to read it
+   */
+  default boolean supportsFormat(int format) {
+    return false;
+  }
+
+  /**
    * Returns a view of the applied state, which may be stale unless preceded by {@link
    * #readBarrier}.
    */

@@ -183,6 +183,11 @@ public final class LogBackedStore implements LocalStore {
   }
 
   @Override
+  public boolean supportsFormat(int format) {
+    return log.supportsFormat(format);
+  }
+
+  @Override
   public CompletableFuture<Void> readiness() {
     return writeRefusal()
         .map(CompletableFuture::<Void>failedFuture)

@@ -42,7 +42,7 @@ enum RequestKind {
     if (command instanceof Command.Copy) {
       return TRANSACTION;
     }
-    if (command instanceof Command.PurgeEntries) {
+    if (command instanceof Command.PurgeEntries || command instanceof Command.Compact) {
       return PURGE;
     }
     return command instanceof Command.RemoveRevision ? DELETE : BUCKET;

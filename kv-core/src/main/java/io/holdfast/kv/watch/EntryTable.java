@@ -249,6 +249,11 @@ public final class EntryTable implements BucketView {
     return contents().remove(trace, stored);
   }
 
+  /** Records that the history before {@code revision} is incomplete. */
+  public void raiseTraceFloor(long revision) {
+    losses = losses.withFloorAtLeast(revision);
+  }
+
   /** Replaces a key's newest entry with one of the same revision. */
   public void replaceNewest(KeyTrace trace, StoredEntry after) {
     contents().replaceNewest(trace, after);

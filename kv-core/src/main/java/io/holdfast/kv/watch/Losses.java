@@ -24,6 +24,12 @@ public record Losses(
     return new Losses(traceFloor, 0, 0, 0, 0);
   }
 
+  Losses withFloorAtLeast(long revision) {
+    return revision <= traceFloor
+        ? this
+        : new Losses(revision, overtaken, overtakings, surfaced, surfacings);
+  }
+
   /** Records the removal of a key's only entry. */
   Losses plusTrace(StoredEntry lost, long lastRevision) {
     long revision = lost.revision();

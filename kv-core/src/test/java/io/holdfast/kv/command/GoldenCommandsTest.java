@@ -131,6 +131,8 @@ class GoldenCommandsTest {
     commands.put("set-no-quota", new Command.SetQuota(-1));
     commands.put("set-members", new Command.SetMembers(300, "n1 größer"));
     commands.put("expire", new Command.Expire(129, 1_000));
+    commands.put(
+        "compact", new Command.Compact(129, new Command.PurgeEntries("locks", "a.b", 300, 0)));
     return commands;
   }
 

@@ -44,7 +44,7 @@ final class RandomCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(15)) {
+    return switch (random.nextInt(16)) {
       case 0 -> new Command.CreateBucket(config());
       case 1 -> new Command.UpdateBucket(config());
       case 2 -> new Command.DeleteBucket(name());
@@ -77,6 +77,9 @@ final class RandomCommands {
               Long.MAX_VALUE,
               List.of(new Command.Import.Item(9, number(), Operation.Delete.of("k"))));
       case 13 -> new Command.UpgradeReserve();
+      case 14 ->
+          new Command.Compact(
+              number(), new Command.PurgeEntries(name(), name(), number(), number()));
       default -> new Command.AdvanceTime(number());
     };
   }

@@ -89,6 +89,8 @@ final class Model {
       outcome = new Outcome.Removed(1);
     } else if (command instanceof Command.RemoveRevision remove) {
       outcome = removeRevision(bucket, remove.revision());
+    } else if (command instanceof Command.Compact compact) {
+      outcome = compact(bucket, compact);
     } else {
       outcome = purge(bucket, (Command.PurgeEntries) command);
     }
@@ -107,6 +109,8 @@ final class Model {
       return delete.bucket();
     } else if (command instanceof Command.RemoveRevision remove) {
       return remove.bucket();
+    } else if (command instanceof Command.Compact compact) {
+      return compact.purge().bucket();
     }
     return ((Command.PurgeEntries) command).bucket();
   }
@@ -193,6 +197,20 @@ final class Model {
     }
     bucket.remove(found);
     return new Outcome.Removed(1);
+  }
+
+  private Outcome compact(ModelBucket bucket, Command.Compact compact) {
+    if (compact.incarnation() != bucket.id.incarnation()) {
+      return refused(Code.BUCKET_NOT_FOUND, bucket.id.name(), -1, 0, 0);
+    }
+    List<Kept> markers = bucket.kept.stream().filter(one -> one.entry().isMarker()).toList();
+    Outcome outcome = purge(bucket, compact.purge());
+    for (Kept marker : markers) {
+      if (!bucket.kept.contains(marker)) {
+        bucket.floor = Math.max(bucket.floor, marker.revision());
+      }
+    }
+    return outcome;
   }
 
   private Outcome purge(ModelBucket bucket, Command.PurgeEntries purge) {

@@ -77,7 +77,10 @@ final class RandomCommands {
       return new Command.RemoveRevision(name, revision(bucket, null));
     } else if (dice < 9) {
       long below = random.nextBoolean() ? Long.MAX_VALUE : revision(bucket, null);
-      return new Command.PurgeEntries(name, pick(FILTERS), below, random.nextInt(3));
+      var purge = new Command.PurgeEntries(name, pick(FILTERS), below, random.nextInt(3));
+      return dice == 7
+          ? purge
+          : new Command.Compact(bucket.id.incarnation() - (random.nextInt(4) == 0 ? 1 : 0), purge);
     } else if (dice < 25) {
       long term = random.nextInt(10) == 0 ? TERM - 1 : TERM;
       return random.nextInt(4) == 0

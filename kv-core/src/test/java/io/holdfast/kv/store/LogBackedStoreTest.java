@@ -22,6 +22,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;
@@ -51,6 +52,33 @@ class LogBackedStoreTest {
   @BeforeEach
   void createBucket() throws InterruptedException {
     bucket = store.createBucket(BucketConfig.of("b"));
+  }
+
+  @Test
+  void shouldRejectAPurgeThatIsOrderedAfterTheRecreationOfItsBucket() throws InterruptedException {
+    long incarnation = store.view().bucket("b").id().incarnation();
+    log.hold();
+    store.deleteBucketAsync("b");
+    store.createBucketAsync(BucketConfig.of("b"));
+    var unused = put("a", "new");
+    var purge = ((Compaction.Store) bucket).purgeBelow("a", 2, incarnation);
+
+    log.release();
+
+    assertTrue(bucket.get("a").isPresent());
+    assertFailed(NotFoundException.class, purge.toCompletableFuture());
+  }
+
+  @Test
+  void shouldCompactWithTheOldCommandUntilAllNodesAreUpgraded() throws InterruptedException {
+    log.addOldNode();
+    long incarnation = store.view().bucket("b").id().incarnation();
+    bucket.put("a", "1");
+    var purges = (Compaction.Store) bucket;
+
+    assertFailed(
+        NotFoundException.class, purges.purgeBelow("a", 2, incarnation - 1).toCompletableFuture());
+    assertEquals(1, purges.purgeBelow("a", 2, incarnation).toCompletableFuture().join());
   }
 
   @Test

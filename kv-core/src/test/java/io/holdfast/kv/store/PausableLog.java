@@ -16,6 +16,7 @@ final class PausableLog implements CommandLog {
   private final CommandLog log;
   private final List<Runnable> held = new ArrayList<>();
   private boolean holding;
+  private boolean upgraded = true;
 
   PausableLog(CommandLog log) {
     this.log = log;
@@ -24,6 +25,16 @@ final class PausableLog implements CommandLog {
   /** From now on nothing is answered. */
   void hold() {
     holding = true;
+  }
+
+  /** From now on a node cannot read the newest commands. */
+  void addOldNode() {
+    upgraded = false;
+  }
+
+  @Override
+  public boolean supportsFormat(int format) {
+    return upgraded;
   }
 
   /** Answers what was held, and everything after. */
@@ -35,6 +46,9 @@ final class PausableLog implements CommandLog {
 
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
+    if (!upgraded && command instanceof Command.Compact) {
+      throw new AssertionError("a node cannot read " + command);
+    }
     return later(() -> log.submit(command));
   }
 

@@ -28,6 +28,7 @@ public final class Cluster implements ClusterControl {
   private final ClusterLog log;
   private final MemberListUpdater edits;
   private final PeerClient peerClient;
+  private final PeerFormats formats;
   private final Reconciler reconciler;
   private final ClusterDesk desk;
   private final PendingRemovals removals;
@@ -53,6 +54,7 @@ public final class Cluster implements ClusterControl {
     this.log = log;
     this.edits = new MemberListUpdater(book, log);
     this.peerClient = new PeerClient(log);
+    this.formats = new PeerFormats(peer -> log.voters().reaches(peer), peerClient::send);
     this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
     this.removals = new PendingRemovals(log, peerClient, desk);
@@ -76,6 +78,7 @@ public final class Cluster implements ClusterControl {
         log.voters().reaches(member);
       }
     }
+    formats.poll(peers());
     diskTransfer.poll();
     reconciler.poll();
     removals.poll();
@@ -124,6 +127,14 @@ public final class Cluster implements ClusterControl {
               (others, answer) -> others && answer instanceof Answer.Done);
     }
     return all;
+  }
+
+  /**
+   * Returns whether the last answer of every member and voter was that it reads the formats of this
+   * release. Unlike {@link #allSupport}, this works while a node is down.
+   */
+  public boolean isUpgraded() {
+    return formats.allUpgraded(peers());
   }
 
   private Set<Member> peers() {

@@ -3,7 +3,6 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.command.Command;
 import io.holdfast.kv.internal.Release;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
@@ -71,7 +70,7 @@ public final class ClusterDesk {
     }
     if (question instanceof PeerQuestion.CheckFormat check) {
       return CompletableFuture.completedFuture(
-          check.format() <= Command.UpgradeReserve.FORMAT
+          check.format() <= PeerFormats.NEWEST
               ? new Answer.Done()
               : new Answer.Refused(true, "state format " + check.format() + " is not supported"));
     }

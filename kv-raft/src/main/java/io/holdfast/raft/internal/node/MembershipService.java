@@ -66,6 +66,11 @@ public final class MembershipService implements AutoCloseable {
     return cluster;
   }
 
+  /** See {@link Cluster#isUpgraded}. */
+  public boolean isUpgraded() {
+    return cluster.isUpgraded();
+  }
+
   /** Handles a new member list, on the apply thread. */
   public void onMembers(MemberList members) {
     Roster roster = Roster.of(members);

@@ -301,17 +301,7 @@ public final class StreamApi {
     // A compaction names revisions, which a recreated or restored bucket gives to other entries.
     long incarnation = body.number("incarnation", 0);
     CompletionStage<Outcome> submitted =
-        incarnation == 0
-            ? store.submit(purge)
-            : reads
-                .bucket(name, bucket -> bucket.id().incarnation() == incarnation)
-                .thenCompose(
-                    same -> {
-                      if (!same) {
-                        throw ApiError.streamNotFound();
-                      }
-                      return store.submit(purge);
-                    });
+        incarnation == 0 ? store.submit(purge) : compact(name, incarnation, purge);
     return submitted.thenApply(
         outcome -> {
           if (outcome instanceof Outcome.Refused refused) {
@@ -319,6 +309,23 @@ public final class StreamApi {
           }
           return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
         });
+  }
+
+  private CompletionStage<Outcome> compact(
+      StreamName name, long incarnation, Command.PurgeEntries purge) {
+    if (store.supportsFormat(Command.Compact.FORMAT)) {
+      return store.submit(new Command.Compact(incarnation, purge));
+    }
+    // During an upgrade, the check cannot be atomic with the purge.
+    return reads
+        .bucket(name, bucket -> bucket.id().incarnation() == incarnation)
+        .thenCompose(
+            same -> {
+              if (!same) {
+                throw ApiError.streamNotFound();
+              }
+              return store.submit(purge);
+            });
   }
 
   private static Map<String, Object> purged(long count) {

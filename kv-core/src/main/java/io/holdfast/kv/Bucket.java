@@ -506,11 +506,13 @@ public interface Bucket {
   /**
    * Removes the markers of deleted keys and the history before them, asynchronously, to free their
    * quota. Live keys and their history stay. So do markers that expire within a minute of their
-   * write, and the last minute's markers in a bucket of locks.
+   * write, the last minute's markers in a bucket of locks, and those that rollouts of settings rely
+   * on.
    *
    * <p>This makes many requests, so the request timeout does not bound it. Cancelling the stage
-   * stops it. After a failure some markers are gone, and the call can be repeated. Do not recreate
-   * or restore the bucket meanwhile.
+   * stops it. After a failure some markers are gone, and the call can be repeated. It fails if the
+   * bucket is recreated or restored meanwhile. On NATS, and until all nodes are known to run 0.8.0
+   * or later, it can then remove new values.
    *
    * <p>The default implementation fails with {@link InvalidArgumentException}. A wrapper must
    * forward this method.

@@ -8,12 +8,16 @@ import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -43,6 +47,11 @@ public final class Compaction {
      * tell fails with {@link NotFoundException} if the bucket has another incarnation.
      */
     CompletionStage<Long> purgeBelow(String key, long revision, long incarnation);
+
+    /** Returns whether settings can be staged here, which needs transactions. */
+    default boolean supportsRollouts() {
+      return true;
+    }
   }
 
   private final Bucket bucket;
@@ -71,19 +80,43 @@ public final class Compaction {
         status -> {
           boolean locks = LockLayout.isLockBucket(status.config());
           Duration age = locks && olderThan.compareTo(SHORT_LIVED) < 0 ? SHORT_LIVED : olderThan;
-          read(new Plan(status, age, now), 1);
+          then(keysOfRollouts(), kept -> read(new Plan(status, age, now, kept), 1));
         });
     return result;
   }
 
-  private record Plan(BucketStatus status, Duration age, Instant now) {
+  /**
+   * Returns the keys whose markers stay. Each rollout ends with a marker on the staged key, and
+   * settings cannot be rolled back past a removed marker. A change that is staged after this call
+   * needs only markers that are newer than the run.
+   */
+  private CompletionStage<Set<String>> keysOfRollouts() {
+    if (!store.supportsRollouts()) {
+      return CompletableFuture.completedFuture(Set.of());
+    }
+    return bucket
+        .getAsync(SettingsLayout.STAGED_KEY)
+        .handle(
+            (staged, failure) -> {
+              var keys = new HashSet<>(Set.of(SettingsLayout.STAGED_KEY));
+              if (failure == null) {
+                staged.map(SettingsLayout::unsetKeys).ifPresent(keys::addAll);
+              } else if (!(Waiting.causeOf(failure) instanceof UnauthorisedException)) {
+                throw new CompletionException(Waiting.causeOf(failure));
+              }
+              return keys;
+            });
+  }
+
+  private record Plan(BucketStatus status, Duration age, Instant now, Set<String> kept) {
     boolean selects(Entry marker) {
       try {
         Names.checkKey(marker.key());
       } catch (InvalidArgumentException wildcard) {
         return false; // NATS can store such a subject, and its purge would remove other keys.
       }
-      return !(marker.ttl().isFinite() && marker.ttl().nanos() <= SHORT_LIVED.toNanos())
+      return !kept.contains(marker.key())
+          && !(marker.ttl().isFinite() && marker.ttl().nanos() <= SHORT_LIVED.toNanos())
           && (age.isZero() || Duration.between(marker.created(), now).compareTo(age) >= 0);
     }
   }
@@ -147,8 +180,9 @@ public final class Compaction {
 
   private UnavailableException replaced() {
     return new UnavailableException(
-        ("bucket '%s' was deleted, recreated or restored during its compaction, which can remove"
-                + " new values of formerly deleted keys: check those, and compact it again")
+        ("bucket '%s' was deleted, recreated or restored during its compaction: compact it again."
+                + " On NATS, or if a node may run 0.7.0 or earlier, also check that the new values"
+                + " of formerly deleted keys still exist")
             .formatted(bucket.name()));
   }
 

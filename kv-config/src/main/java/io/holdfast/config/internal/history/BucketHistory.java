@@ -122,13 +122,22 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
               + revision
               + "; the oldest available revision is "
               + oldest
-              + " because it keeps "
-              + status.config().history()
-              + " values per key, or was compacted. Run 'holdfast kv edit "
-              + name()
-              + " --history 20' to keep more from now on");
+              + " because "
+              + causeOfLoss(revision, oldest));
     }
     return Snapshots.create(revision, items);
+  }
+
+  private String causeOfLoss(long revision, long oldest) {
+    String removed = "a compaction or an expiry has removed the history of a deleted key";
+    if (oldest == status.traceFloor()) {
+      return removed + ". Use that revision or a later one, or set the earlier values again";
+    }
+    return "it keeps %s values per key%s. Run 'holdfast kv edit %s --history 20' to keep more from now on"
+        .formatted(
+            status.config().history(),
+            revision < status.traceFloor() ? ", and " + removed : "",
+            name());
   }
 
   /**

@@ -12,6 +12,8 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.SettingsLayout;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,7 @@ import java.util.function.Predicate;
 /** Encodes, applies and withdraws a {@link StagedChange}. */
 public final class StagedChanges {
   /** The reserved key that stores the staged change. */
-  public static final String KEY = "_staged";
+  public static final String KEY = SettingsLayout.STAGED_KEY;
 
   private static final String PUT = "put.";
   private static final String DELETE = "delete.";
@@ -64,8 +66,8 @@ public final class StagedChanges {
     }
   }
 
-  /** Serializes a change for {@link #read}. */
-  public static Bytes encode(StagedChange change) {
+  /** Serializes a change for {@link #read}, with its {@link SettingsLayout#UNSET} keys. */
+  public static Bytes encode(StagedChange change, List<String> unset) {
     var fields = new TreeMap<String, String>();
     change
         .values()
@@ -81,6 +83,9 @@ public final class StagedChanges {
     }
     if (!change.withdrawn().isEmpty()) {
       fields.put(WITHDRAWN, change.withdrawn());
+    }
+    if (!unset.isEmpty()) {
+      fields.put(SettingsLayout.UNSET, String.join(" ", unset));
     }
     return Bytes.utf8(PropertiesText.write(fields));
   }
@@ -136,7 +141,11 @@ public final class StagedChanges {
   public static CompletionStage<StagedChange> update(
       Bucket bucket, Entry before, StagedChange change) {
     return bucket
-        .updateAsync(KEY, encode(change), before.revision(), WriteOptions.DEFAULT)
+        .updateAsync(
+            KEY,
+            encode(change, SettingsLayout.unsetKeys(before)),
+            before.revision(),
+            WriteOptions.DEFAULT)
         .thenApply(revision -> change);
   }
 }

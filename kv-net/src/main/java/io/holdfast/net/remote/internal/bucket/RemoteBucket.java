@@ -203,6 +203,11 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   }
 
   @Override
+  public boolean supportsRollouts() {
+    return watches.server().holdfast();
+  }
+
+  @Override
   public Watch watch(WatchOptions options, WatchListener listener) {
     return watches.open(name, options, listener, listenerExecutor);
   }

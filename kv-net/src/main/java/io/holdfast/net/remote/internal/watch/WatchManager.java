@@ -170,7 +170,7 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
     return scheduler;
   }
 
-  ServerFeatures server() {
+  public ServerFeatures server() {
     return server;
   }
 

@@ -87,6 +87,7 @@ final class CommandProbe {
     addJson("error", exit("bucket not found", "kv get missing k --json" + server).err());
     json("kv del", "b", "k");
     json("kv purge", "b", "k");
+    json("kv compact", "b");
     json("kv rm", "b");
   }
 

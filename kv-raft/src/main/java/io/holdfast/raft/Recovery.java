@@ -37,8 +37,8 @@ import java.util.function.Supplier;
  * or as the first node of a new cluster. Stop all nodes of the old store first.
  *
  * <p>New fencing tokens and revisions exceed all earlier ones, including those that the source does
- * not contain, provided that this machine's clock is not behind the old store's. Otherwise, set
- * {@link RecoveryOptions#tokenFloor}. All locks are released.
+ * not contain, provided that this machine's clock is not behind the latest time that the old store
+ * has ever recorded. Otherwise, set {@link RecoveryOptions#tokenFloor}. All locks are released.
  */
 public final class Recovery {
   private static final Log log = Log.of(Recovery.class);
@@ -167,8 +167,9 @@ public final class Recovery {
     if (floor == null && source.isAheadOf(now)) {
       throw new InvalidArgumentException(
           ("cannot guarantee higher fencing tokens: this machine's clock (%s) is behind "
-                  + "the data's timestamps or tokens; correct the clock, or pass the highest token "
-                  + "ever issued as --token-floor")
+                  + "the data's timestamps or tokens. If this clock is wrong, correct it. Otherwise a"
+                  + " clock of the old store was once ahead, or an earlier restore raised its tokens:"
+                  + " pass the highest token ever issued as --token-floor")
               .formatted(now));
     }
     Duration given = options.lockDelay();

@@ -114,6 +114,7 @@ public final class StateMachine implements AppliedState {
   private List<Outcome> applyAll(EntryHeader header, List<Command> commands) {
     appliedIndex = header.index();
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
+    buckets.tables.showTime(wallNanos);
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
     setDelays(delays.at(leaseNanos));
     var now = new ApplyTime(wallNanos, leaseNanos, delays);
@@ -214,6 +215,7 @@ public final class StateMachine implements AppliedState {
     SnapshotHeader header = captured.header();
     appliedIndex = header.appliedIndex();
     wallNanos = header.wallNanos();
+    buckets.tables.showTime(wallNanos);
     leaseNanos = header.leaseNanos();
     setDelays(header.delays());
     members = header.members();

@@ -8,6 +8,7 @@ import io.holdfast.kv.watch.Republishing;
 import io.holdfast.kv.watch.StateUsage;
 import io.holdfast.kv.watch.StoreView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +24,7 @@ final class Tables implements StoreView {
   private final List<Runnable> bucketsListeners = new CopyOnWriteArrayList<>();
   private volatile QuotaSource quotaSource = QuotaSource.LEGACY;
   private volatile boolean reserveUpgraded;
+  private volatile long wallNanos;
   private volatile LockDelays delays = LockDelays.NONE;
   private volatile @Nullable Throwable failure;
 
@@ -63,6 +65,15 @@ final class Tables implements StoreView {
 
   private static Duration until(long end, long leaseNanos) {
     return Duration.ofNanos(Math.max(0, end - leaseNanos));
+  }
+
+  @Override
+  public Instant time() {
+    return Instant.EPOCH.plusNanos(wallNanos);
+  }
+
+  void showTime(long epochNanos) {
+    wallNanos = epochNanos;
   }
 
   /** Publishes the delays if they have changed. */

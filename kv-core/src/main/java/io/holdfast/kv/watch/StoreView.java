@@ -1,6 +1,7 @@
 package io.holdfast.kv.watch;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,11 @@ public interface StoreView {
   /** Returns the rest of a bucket's own, longer lock delay, or zero if it has none. */
   default Duration lockDelay(String bucket, long leaseNanos) {
     return Duration.ZERO;
+  }
+
+  /** Returns the latest timestamp in the log. It stays if a clock is set back. */
+  default Instant time() {
+    return Instant.EPOCH;
   }
 
   /** Registers a listener for entries republished from now on. */

@@ -16,6 +16,7 @@ import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.internal.node.AddressSharingLink;
+import io.holdfast.raft.internal.node.FirstStart;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.MemberCheck;
 import io.holdfast.raft.internal.node.NodeIdentity;
@@ -72,6 +73,7 @@ final class NodeBootstrap {
       Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
     if (cluster != null) {
+      FirstStart.check(cluster, tls, options.dataDirectory(), disk);
       Rejoining.attempt(cluster, tls, options.dataDirectory(), disk, options.openWait());
     }
     var found = DataDirectory.identityAt(options.dataDirectory(), disk);
@@ -100,7 +102,7 @@ final class NodeBootstrap {
                 cluster,
                 tls,
                 place,
-                new MemberCheck(founding, place.book(), directory, cluster, tls, faults));
+                new MemberCheck(founding, place, directory, cluster, tls, faults));
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {

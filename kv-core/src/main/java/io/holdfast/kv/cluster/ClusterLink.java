@@ -35,4 +35,9 @@ public interface ClusterLink {
 
   /** Sets the handler of the other nodes' requests, which must not block. */
   void serve(Function<byte[], CompletionStage<byte[]>> handler);
+
+  /** Describes the nodes of other clusters that were in contact with this node within 10 s. */
+  default List<String> otherClusters() {
+    return List.of();
+  }
 }

@@ -126,7 +126,7 @@ public final class AddressBook implements LinkSecurity.Names {
   }
 
   /** Returns the voters, including the old ones during joint consensus. */
-  Set<Member> voters() {
+  public Set<Member> voters() {
     return voters;
   }
 

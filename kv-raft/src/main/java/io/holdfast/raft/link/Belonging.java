@@ -2,6 +2,7 @@ package io.holdfast.raft.link;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.InvalidArgumentException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Only {@link
@@ -19,10 +20,32 @@ public interface Belonging {
     return node.toString();
   }
 
-  /** Responds to {@link NettyLink#inquire}. The sender is not identified, so nothing may change. */
+  /**
+   * Responds to {@link NettyLink#inquire}. The sender is not identified, so only reports may
+   * change.
+   */
   default String answer(String inquiry) {
     return "";
   }
+
+  /**
+   * Compares the clusters before anything else in a hello, because node numbers and incarnations
+   * mean nothing in another cluster.
+   *
+   * @param to the node that the peer expects at this address
+   * @return the reason to reject a peer of another cluster, or null if it may belong to this one
+   */
+  default @Nullable String compareClusters(Endpoint to, String told) {
+    return null;
+  }
+
+  /** Returns what a peer that has rejected this node learns about it, or an empty string. */
+  default String details() {
+    return "";
+  }
+
+  /** Receives the {@link #details} of the node at a peer's address, which has rejected this one. */
+  default void rejectedBy(String details) {}
 
   /** Called when a peer expects a later incarnation at this node's address. */
   default void superseded() {}

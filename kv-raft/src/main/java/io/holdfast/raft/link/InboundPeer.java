@@ -161,6 +161,10 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       return "the peer uses protocol version %d, this node version %d: upgrade the older one"
           .formatted(hello.version(), FrameFormat.VERSION);
     }
+    String foreign = options.cluster().compareClusters(hello.to(), hello.cluster());
+    if (foreign != null) {
+      return foreign;
+    }
     if (hello.to().getIp().equals(options.self().getIp())
         && hello.to().getPort() < options.self().getPort()) {
       return "%s was replaced by %s".formatted(options.nameOf(hello.to()), options.ownName());

@@ -89,6 +89,7 @@ final class OutboundConnection {
   private @Nullable Channel channel;
   private boolean over;
   private boolean rejected;
+  private boolean refused;
   private String reason = "the connection was closed";
   private long nextId;
   private long unansweredBytes;
@@ -121,6 +122,11 @@ final class OutboundConnection {
   /** Returns whether the connection is open and its handshake is complete. */
   boolean isReady() {
     return ready != null;
+  }
+
+  /** Returns whether the node at the address has sent a refusal. */
+  boolean wasRefused() {
+    return refused;
   }
 
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
@@ -278,6 +284,7 @@ final class OutboundConnection {
                 HANDSHAKE_RETRY_DELAY.toMillis(),
                 TimeUnit.MILLISECONDS);
       } else if (frame instanceof LinkFrame.Refusal refusal) {
+        refused = true;
         abort(
             "%s rejected %s: %s"
                 .formatted(options.nameOf(peer), options.ownName(), refusal.reason()));

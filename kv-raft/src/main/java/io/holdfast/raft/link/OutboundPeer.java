@@ -199,6 +199,9 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     }
     if (rejected) {
       logError(reason);
+      if (which.wasRefused()) {
+        locator.refusedAt(which.address());
+      }
     } else if (!closed && (which == urgent || urgent == null)) {
       logDisconnect(reason);
     }

@@ -60,6 +60,15 @@ final class PeerLocator {
     lastGood = address;
   }
 
+  /** Exchanges details with the node that refused a hello, since it may be in another cluster. */
+  void refusedAt(InetSocketAddress address) {
+    String own = options.cluster().details();
+    if (!own.isEmpty()) {
+      Inquiry.send(bootstrap.clone(), options, address, Introduction.QUESTION + own)
+          .thenAccept(text -> options.cluster().rejectedBy(Introduction.detailsIn(text)));
+    }
+  }
+
   /** Starts a search, unless a lookup is still running. */
   void search() {
     if (resolving) {

@@ -5,6 +5,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.internal.peer.Introduction;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.storage.DataDirectory;
@@ -18,17 +19,19 @@ public final class MemberCheck implements Belonging {
   private final DataDirectory directory;
   private final ClusterOptions cluster;
   private final JoinWatch watch;
+  private final ClusterComparison comparison;
 
   /** Wraps {@code check}. {@code stop} receives a {@code JoinRequiredException}. */
   public MemberCheck(
       Belonging check,
-      AddressBook book,
+      NodeIdentity place,
       DataDirectory directory,
       ClusterOptions cluster,
       @Nullable LinkTls tls,
       Consumer<HoldfastException> stop) {
     this.check = check;
-    this.book = book;
+    this.book = place.book();
+    this.comparison = place.comparison();
     this.directory = directory;
     this.cluster = cluster;
     this.watch =
@@ -40,7 +43,26 @@ public final class MemberCheck implements Belonging {
 
   @Override
   public String answer(String inquiry) {
+    if (inquiry.startsWith(Introduction.QUESTION)) {
+      comparison.inquired(inquiry);
+      return details();
+    }
     return Rejoining.answer(inquiry, directory, book.roster());
+  }
+
+  @Override
+  public @Nullable String compareClusters(Endpoint to, String told) {
+    return comparison.compare(check.told(), told);
+  }
+
+  @Override
+  public String details() {
+    return comparison.details();
+  }
+
+  @Override
+  public void rejectedBy(String details) {
+    comparison.rejectedBy(details);
   }
 
   @Override

@@ -37,7 +37,8 @@ public final class MembershipService implements AutoCloseable {
             place.book(),
             log,
             place.own());
-    this.messages = new ServerMessages(place.book(), log, cluster);
+    this.messages = new ServerMessages(place, log, cluster);
+    place.comparison().attach(log);
     this.poller =
         new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
     this.diskCheck =

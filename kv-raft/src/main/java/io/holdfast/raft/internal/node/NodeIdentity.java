@@ -36,7 +36,8 @@ public record NodeIdentity(
     List<Member> founders,
     AddressBook book,
     PeersFile peers,
-    @Nullable InetSocketAddress own) {
+    @Nullable InetSocketAddress own,
+    ClusterComparison comparison) {
   private static final String NODE = "node-";
 
   /** Returns the identity of a standalone store. */
@@ -69,7 +70,7 @@ public record NodeIdentity(
       if (found.isPresent() && !found.get().equals(joining)) {
         throw new DirectoryRefusedException(
             ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token "
-                    + "is for '%s', incarnation %d, of cluster '%s': join with an empty directory")
+                    + "is for '%s', incarnation %d, of cluster '%s': %s")
                 .formatted(
                     directory,
                     found.get().nodeId(),
@@ -77,7 +78,11 @@ public record NodeIdentity(
                     found.get().clusterId(),
                     joining.nodeId(),
                     joining.incarnation(),
-                    joining.clusterId()));
+                    joining.clusterId(),
+                    found.get().clusterId().equals(joining.clusterId())
+                        ? "join with an empty directory"
+                        : "if the directory was restored or recovered, start it with --cluster in place of"
+                            + " --join; otherwise keep it, and join with an empty directory"));
       }
       return joining;
     }
@@ -136,12 +141,14 @@ public record NodeIdentity(
             && self.incarnation() == 0
             && initialClusterId(options).equals(identity.clusterId());
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
+    var book = new AddressBook(options.nodes(), known);
     return new NodeIdentity(
         self,
         founders,
-        new AddressBook(options.nodes(), known),
+        book,
         peers,
-        options.nodes().get(options.self()));
+        options.nodes().get(options.self()),
+        new ClusterComparison(self, book, directory));
   }
 
   /**
@@ -200,10 +207,15 @@ public record NodeIdentity(
     return same ? Roster.founding(options.nodes()) : RestoredCluster.roster(options, identity);
   }
 
-  /** Nodes move one at a time, so at least one configured peer must match the stored list. */
+  /**
+   * Nodes move one at a time, so a configured address must match the stored list. Once all peers
+   * have moved, only the node's own does. That does not count for a cluster of one, which would
+   * serve alone while the configured peers wait for it.
+   */
   private static boolean agree(ClusterOptions options, Roster stored) {
     return Roster.founding(options.nodes()).nodes().stream()
-        .filter(configured -> !configured.name().equals(options.self()))
+        .filter(
+            configured -> stored.nodes().size() > 1 || !configured.name().equals(options.self()))
         .anyMatch(
             configured ->
                 stored

@@ -128,7 +128,7 @@ public final class Rejoining {
   }
 
   /** Opens a temporary transport that leaves the node's peer port free. */
-  private static NettyLink outbound(
+  static NettyLink outbound(
       ClusterOptions cluster, @Nullable LinkTls tls, Member self, Roster roster, String birth) {
     return PeerLinks.open(
         cluster,

@@ -35,8 +35,7 @@ public final class RestoredCluster {
    */
   static @Nullable Roster roster(ClusterOptions options, DataDirectory.Identity identity) {
     String id = identity.clusterId();
-    if (!identity.equals(NodeIdentity.firstOf(id))
-        || !(id.startsWith(RESTORED) || id.startsWith(RECOVERED))) {
+    if (!isOrigin(identity)) {
       return null;
     }
     String first = options.nodes().firstKey();
@@ -58,6 +57,13 @@ public final class RestoredCluster {
               }
             });
     return new Roster(0, nodes.size() + 1, nodes);
+  }
+
+  /** Returns whether this is the directory that a restore or recovery has written. */
+  static boolean isOrigin(DataDirectory.Identity identity) {
+    String id = identity.clusterId();
+    return identity.equals(NodeIdentity.firstOf(id))
+        && (id.startsWith(RESTORED) || id.startsWith(RECOVERED));
   }
 
   private static ClusterNode node(String name, Member member, InetSocketAddress address) {

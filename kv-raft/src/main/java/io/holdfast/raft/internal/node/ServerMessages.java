@@ -30,10 +30,12 @@ public final class ServerMessages implements ClusterLink {
   private final AddressBook book;
   private final ClusterLog log;
   private final ClusterControl control;
+  private final ClusterComparison comparison;
   private volatile @Nullable Function<byte[], CompletionStage<byte[]>> handler;
 
-  ServerMessages(AddressBook book, ClusterLog log, ClusterControl control) {
-    this.book = book;
+  ServerMessages(NodeIdentity place, ClusterLog log, ClusterControl control) {
+    this.book = place.book();
+    this.comparison = place.comparison();
     this.log = log;
     this.control = control;
   }
@@ -67,6 +69,11 @@ public final class ServerMessages implements ClusterLink {
   @Override
   public ClusterControl control() {
     return control;
+  }
+
+  @Override
+  public List<String> otherClusters() {
+    return comparison.otherClusters();
   }
 
   @Override

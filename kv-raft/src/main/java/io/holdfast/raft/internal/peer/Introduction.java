@@ -23,4 +23,10 @@ public record Introduction(String node, String cluster, String details) {
   public String text() {
     return node + "\n" + cluster + "\n" + details;
   }
+
+  /** Returns the details in a response, or an empty string. */
+  public static String detailsIn(String text) {
+    Introduction found = parse(text);
+    return found == null ? "" : found.details();
+  }
 }

@@ -1,0 +1,87 @@
+package io.holdfast.raft.internal.node;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.cluster.AddressBook;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.link.Belonging;
+import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.link.NettyLink;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the clusters that dial a node's address, for a node that has no peers to ask. Thread-safe.
+ */
+final class Callers implements Belonging {
+  /** Peers dial at least once a second. */
+  private static final Duration LISTEN = Duration.ofMillis(1_500);
+
+  private static final Member FIRST = new Member(1, 0);
+  private static final int MAX_VIEWS = 64;
+  private static final String REFUSAL =
+      "a node that is about to create another cluster has this address: see its log";
+
+  private final BlockingQueue<PeerView> views = new ArrayBlockingQueue<>(MAX_VIEWS);
+  private volatile String expecting = "";
+
+  private Callers() {}
+
+  /** Listens on the node's peer port for a while. */
+  static Callers await(ClusterOptions cluster, @Nullable LinkTls tls) throws InterruptedException {
+    var callers = new Callers();
+    var book = new AddressBook(cluster.nodes(), Roster.founding(cluster.nodes()));
+    NettyLink link =
+        PeerLinks.open(cluster, tls, FIRST, PeerListenAddress.of(cluster), book, callers);
+    try {
+      Thread.sleep(LISTEN.toMillis());
+    } finally {
+      link.close();
+    }
+    return callers;
+  }
+
+  /** Returns the ID of a cluster whose hello was addressed to a first node, or an empty string. */
+  String expectingFirstNode() {
+    return expecting;
+  }
+
+  /**
+   * Returns what the callers have sent after their rejection. Releases before 0.8.0 send nothing.
+   */
+  List<PeerView> views() {
+    return List.copyOf(views);
+  }
+
+  @Override
+  public String compareClusters(Endpoint to, String told) {
+    String id = ClusterComparison.idIn(told);
+    if (!id.isEmpty() && to.getIp().equals(FIRST.endpoint().getIp())) {
+      expecting = id;
+    }
+    return REFUSAL;
+  }
+
+  @Override
+  public String answer(String inquiry) {
+    PeerView view = PeerView.inInquiry(inquiry);
+    if (view != null) {
+      var unused = views.offer(view);
+    }
+    return "";
+  }
+
+  @Override
+  public String told() {
+    return "none";
+  }
+
+  @Override
+  public Verdict hear(Endpoint peer, String told) {
+    return new Apart(REFUSAL);
+  }
+}

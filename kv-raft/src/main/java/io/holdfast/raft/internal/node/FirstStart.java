@@ -1,0 +1,157 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.cluster.ClusterNode;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.VoteFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node from serving as the only voter of a new cluster while a running cluster expects it
+ * (guarantee G13). It decides before the store first serves, because the directory may later hold
+ * the only copy of a write.
+ *
+ * <p>An unused directory with several configured nodes needs no check: founding takes all of them,
+ * and a member of a running cluster never agrees.
+ */
+public final class FirstStart {
+  /** How many election timeouts a cluster gets to elect a leader, or to notice that it has none. */
+  private static final int ELECTIONS = 4;
+
+  private static final long RETRY_MILLIS = 200;
+
+  /** The term that a restore or recovery writes. A store raises it before it serves. */
+  private static final long RESTORED_TERM = 1;
+
+  private final ClusterOptions cluster;
+  private final @Nullable LinkTls tls;
+  private final Path folder;
+
+  private FirstStart(ClusterOptions cluster, @Nullable LinkTls tls, Path folder) {
+    this.cluster = cluster;
+    this.tls = tls;
+    this.folder = folder;
+  }
+
+  /**
+   * Returns at once unless the node is about to begin a cluster alone.
+   *
+   * @throws DirectoryRefusedException if a running cluster expects the node
+   */
+  public static void check(ClusterOptions cluster, @Nullable LinkTls tls, Path folder, Disk disk) {
+    try {
+      if (cluster.token() == null) {
+        new FirstStart(cluster, tls, folder).check(disk);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while checking for a running cluster", e);
+    }
+  }
+
+  private void check(Disk disk) throws InterruptedException {
+    var identity = DataDirectory.identityAt(folder, disk).orElse(null);
+    if (identity == null) {
+      if (isAlone() && cluster.begins()) {
+        checkUnused();
+      }
+    } else if (isAlone() || RestoredCluster.isOrigin(identity)) {
+      try (var directory = DataDirectory.open(folder, identity, disk)) {
+        if (isAlone() && Rejoining.isUnused(directory)) {
+          checkUnused();
+        } else if (RestoredCluster.isOrigin(identity) && !hasServed(directory)) {
+          checkRestored();
+          // Copies of one directory must not pass for one cluster.
+          directory.born(new Birth.Begun(UUID.randomUUID().toString()).text());
+        }
+      }
+    }
+  }
+
+  private boolean isAlone() {
+    return cluster.nodes().size() == 1;
+  }
+
+  private static boolean hasServed(DataDirectory directory) {
+    try (var vote = VoteFile.open(directory.voteFolder(), directory.scope(fault -> {}))) {
+      return vote.read().term() > RESTORED_TERM;
+    }
+  }
+
+  private void checkUnused() throws InterruptedException {
+    String other = Callers.await(cluster, tls).expectingFirstNode();
+    if (!other.isEmpty()) {
+      throw new DirectoryRefusedException(
+          ("cannot create a cluster in %s: the running cluster %s expects node '%s' at this address."
+                  + " To rejoin it, run 'holdfast cluster heal %3$s' and start this node as that command"
+                  + " prints; to create a new cluster, first stop all nodes of the old one")
+              .formatted(folder, other, cluster.self()));
+    }
+  }
+
+  /** A majority without a leader is about to elect one, and a minority is about to lose its own. */
+  private void checkRestored() throws InterruptedException {
+    long end = System.nanoTime() + ELECTIONS * cluster.electionTimeout().toNanos();
+    while (true) {
+      List<PeerView> views = expecting();
+      PeerView led = views.stream().filter(view -> view.leader() != 0).findFirst().orElse(null);
+      boolean late = System.nanoTime() - end >= 0;
+      if (led != null && (late || isMajority(led, views))) {
+        throw new DirectoryRefusedException(
+            ("cannot start the restored or recovered data in %s: %s has a leader and expects node"
+                    + " '%s'. To keep that cluster's data, move this directory aside and run 'holdfast"
+                    + " cluster heal %3$s'; to replace its data, first stop all of its nodes")
+                .formatted(folder, led.describe(), cluster.self()));
+      }
+      if (late || (led == null && views.stream().noneMatch(view -> isMajority(view, views)))) {
+        return;
+      }
+      Thread.sleep(RETRY_MILLIS);
+    }
+  }
+
+  private static boolean isMajority(PeerView of, List<PeerView> views) {
+    long running =
+        views.stream()
+            .filter(view -> view.cluster().equals(of.cluster()))
+            .map(view -> view.node().member().number())
+            .filter(of.voters()::contains)
+            .distinct()
+            .count();
+    return running > of.voters().size() / 2;
+  }
+
+  /** Returns the views of the running nodes whose member list has this node. */
+  private List<PeerView> expecting() throws InterruptedException {
+    List<PeerView> views = isAlone() ? Callers.await(cluster, tls).views() : askPeers();
+    return views.stream().filter(view -> view.lists(cluster.self())).toList();
+  }
+
+  private List<PeerView> askPeers() {
+    Roster configured = Roster.founding(cluster.nodes());
+    ClusterNode self = configured.require(cluster.self());
+    try (var link = Rejoining.outbound(cluster, tls, self.member(), configured, "none")) {
+      var answers =
+          configured.nodes().stream()
+              .filter(node -> !node.equals(self))
+              .map(node -> link.inquire(node.unresolved(), Introduction.QUESTION))
+              .toList();
+      return answers.stream()
+          .map(CompletableFuture::join)
+          .flatMap(text -> Stream.ofNullable(PeerView.parse(Introduction.detailsIn(text))))
+          .toList();
+    }
+  }
+}

@@ -27,6 +27,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.GeneralCodingRules;
 import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.time.Instant;
 import java.util.HashSet;
@@ -127,6 +128,27 @@ class ArchitectureTest {
           .and(areOpenToUsers())
           .should(new NameNoForeignTypes())
           .because("a library named in a signature is one that users depend on");
+
+  @ArchTest
+  static final ArchRule everyLineGoesThroughLog =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.holdfast.kv.internal.logging", "io.holdfast.bench..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "org.slf4j.Logger|java.util.logging.Logger|java.lang.System.Logger"
+                  + "|org.apache.commons.logging.Log|io.netty.util.internal.logging.InternalLogger")
+          .because("any other logger can block or throw in the middle of a renewal or a commit");
+
+  @ArchTest
+  static final ArchRule librariesDoNotPrint =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "io.holdfast.cli..", "io.holdfast.bench..", "io.holdfast.testkit..")
+          .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
+          .because("a standard stream can block");
 
   /** The shutdown hook is exempt because the JVM requires a thread for it. */
   @ArchTest

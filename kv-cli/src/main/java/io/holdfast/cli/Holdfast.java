@@ -23,6 +23,7 @@ import io.holdfast.cli.settings.ConfigCommand;
 import io.holdfast.cli.status.StatusCommand;
 import io.holdfast.cli.support.CommandGroup;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.GuardedOutput;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.IntegerConverters;
 import io.holdfast.cli.support.Json;
@@ -108,8 +109,11 @@ public final class Holdfast extends CommandGroup {
       System.exit(ExitCode.USAGE);
     }
     StandardOutput output = StandardOutput.install();
-    int code = run(args);
+    CommandLine line = commandLine(args);
+    line.setExecutionStrategy(new GuardingStrategy(line.getExecutionStrategy()));
+    int code = line.execute(args);
     System.out.flush();
+    GuardedOutput.drain();
     System.exit(code == ExitCode.DONE ? written(output) : code);
   }
 
@@ -122,10 +126,13 @@ public final class Holdfast extends CommandGroup {
 
   /** Runs the command line {@code args} and returns its exit code. */
   static int run(String... args) {
+    return commandLine(args).execute(args);
+  }
+
+  private static CommandLine commandLine(String[] args) {
     var line = CommandTree.of(args);
     var global = (CommandTree.GlobalOptions) Objects.requireNonNull(line.getMixins().get("global"));
-    line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
-    line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+    useStandardStreams(line);
     line.setUsageHelpAutoWidth(true);
     IntegerConverters.registerAt(line);
     VersionText.install(line);
@@ -134,7 +141,12 @@ public final class Holdfast extends CommandGroup {
     line.setStopAtPositional(false);
     line.setExpandAtFiles(false);
     line.setExecutionExceptionHandler(new FailureHandler(global));
-    return line.execute(args);
+    return line;
+  }
+
+  private static void useStandardStreams(CommandLine line) {
+    line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+    line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
   }
 
   private static int report(Exception failure, CommandLine command, boolean stackTrace) {
@@ -173,6 +185,23 @@ public final class Holdfast extends CommandGroup {
     return failure.getMessage() == null
         ? "unexpected error: " + failure + "; rerun with --stacktrace for details"
         : failure.getMessage();
+  }
+
+  /** Guards the output of commands on which others depend. The rest wait for their reader. */
+  private record GuardingStrategy(CommandLine.IExecutionStrategy next)
+      implements CommandLine.IExecutionStrategy {
+    @Override
+    public int execute(CommandLine.ParseResult parsed) {
+      var command = parsed.subcommand();
+      if (command != null
+          && !command.hasSubcommand()
+          && !command.isUsageHelpRequested()
+          && List.of("lock", "elect", "server", "agent").contains(command.commandSpec().name())) {
+        GuardedOutput.install();
+        useStandardStreams(parsed.commandSpec().commandLine());
+      }
+      return next.execute(parsed);
+    }
   }
 
   /** Not a lambda; see {@link Startup}. */

@@ -3,6 +3,7 @@ package io.holdfast.cli.agent;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.GuardedOutput;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;
@@ -87,6 +88,7 @@ public final class AgentCommand implements Callable<Integer> {
             () -> {
               signalled.complete(null);
               stopped.join();
+              GuardedOutput.drain();
             };
         String url = listen(agent, address);
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "holdfast-shutdown"));

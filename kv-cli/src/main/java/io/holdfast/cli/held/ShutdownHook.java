@@ -1,5 +1,6 @@
 package io.holdfast.cli.held;
 
+import io.holdfast.cli.support.GuardedOutput;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,7 @@ public final class ShutdownHook implements AutoCloseable {
       child.get().terminate(Duration.ZERO);
     }
     release.run();
+    GuardedOutput.drain();
   }
 
   @Override

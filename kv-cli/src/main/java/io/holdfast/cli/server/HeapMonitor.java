@@ -1,9 +1,6 @@
 package io.holdfast.cli.server;
 
-import io.holdfast.cli.support.ExitCode;
-import java.io.PrintStream;
 import java.lang.ref.SoftReference;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Halts the server when its heap is full. Netty and futures swallow {@link OutOfMemoryError}, so
@@ -17,15 +14,14 @@ final class HeapMonitor implements Runnable {
   private static final int MIN_FREE_DIVISOR = 10;
 
   private final Runtime runtime = Runtime.getRuntime();
-  private final PrintStream errors = System.err;
-  private final byte[] message =
-      "holdfast: halted because it ran out of memory: raise -Xmx or lower the quota.\n"
-          .getBytes(StandardCharsets.UTF_8);
+  private final Halt halt;
 
-  private HeapMonitor() {}
+  private HeapMonitor(Halt halt) {
+    this.halt = halt;
+  }
 
-  static void start() {
-    var thread = new Thread(new HeapMonitor(), "holdfast-heap");
+  static void start(Halt halt) {
+    var thread = new Thread(new HeapMonitor(halt), "holdfast-heap");
     thread.setDaemon(true);
     thread.start();
   }
@@ -39,9 +35,9 @@ final class HeapMonitor implements Runnable {
           Thread.sleep(POLL_MILLIS);
         }
       }
-      halt();
+      halt.outOfMemory();
     } catch (OutOfMemoryError full) {
-      halt();
+      halt.outOfMemory();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -59,14 +55,5 @@ final class HeapMonitor implements Runnable {
   private boolean hasRoom() {
     long max = runtime.maxMemory();
     return max - runtime.totalMemory() + runtime.freeMemory() > max / MIN_FREE_DIVISOR;
-  }
-
-  private void halt() {
-    try {
-      errors.write(message, 0, message.length);
-      errors.flush();
-    } finally {
-      runtime.halt(ExitCode.LOCAL_FAULT);
-    }
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.cli.config.ServerConfig.Settings;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.GuardedOutput;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.cli.support.LogLevel;
 import io.holdfast.cli.support.SizeConverter;
@@ -53,6 +54,8 @@ public final class ServerCommand implements Callable<Integer> {
 
   /** Fits one bucket (2,400 bytes plus its name) and one entry (150 bytes plus its contents). */
   private static final long MIN_QUOTA = 4096;
+
+  private final Halt halt = new Halt();
 
   @Spec private CommandSpec spec;
 
@@ -189,6 +192,7 @@ public final class ServerCommand implements Callable<Integer> {
       spec.commandLine().getOut().println("the configuration is valid");
       return ExitCode.DONE;
     }
+    halt.prepare();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> threadDied(thread, failure, directory));
     var running = new AtomicReference<@Nullable HoldfastNode>();
@@ -224,8 +228,8 @@ public final class ServerCommand implements Callable<Integer> {
       if (running.getAndSet(node) == null) {
         Runtime.getRuntime()
             .addShutdownHook(
-                new Thread(() -> requireNonNull(running.get()).close(), "holdfast-shutdown"));
-        HeapMonitor.start();
+                new Thread(() -> stop(requireNonNull(running.get())), "holdfast-shutdown"));
+        HeapMonitor.start(halt);
       }
       // Warn only after a successful start, so that a failed start prints just its error.
       warn(config);
@@ -250,6 +254,14 @@ public final class ServerCommand implements Callable<Integer> {
       if (joinRequired.getCount() > 0) {
         throw e;
       }
+    }
+  }
+
+  private static void stop(HoldfastNode node) {
+    try {
+      node.close();
+    } finally {
+      GuardedOutput.drain();
     }
   }
 
@@ -380,19 +392,19 @@ public final class ServerCommand implements Callable<Integer> {
    * Damage gets a different message, since acknowledged data may be lost. Other failures include
    * their own remedy.
    */
-  private static void halt(@Nullable Throwable failure, Path data) {
+  private void halt(@Nullable Throwable failure, Path data) {
     try {
       String what = failure == null ? "unknown" : String.valueOf(failure.getMessage());
-      System.err.println("holdfast: halted" + because(failure, what, data));
-      System.err.flush();
+      halt.with("holdfast: halted" + because(failure, what, data));
+    } catch (OutOfMemoryError full) {
+      halt.outOfMemory();
     } finally {
-      // Printing can fail when memory is exhausted.
       Runtime.getRuntime().halt(ExitCode.LOCAL_FAULT);
     }
   }
 
   /** A thread that ran out of memory may have taken a timer or an event loop with it. */
-  private static void threadDied(Thread thread, Throwable failure, Path data) {
+  private void threadDied(Thread thread, Throwable failure, Path data) {
     try {
       Log.of(ServerCommand.class).error("Thread {} died", thread.getName(), failure);
     } finally {

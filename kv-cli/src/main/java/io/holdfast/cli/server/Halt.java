@@ -1,0 +1,72 @@
+package io.holdfast.cli.server;
+
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.GuardedOutput;
+import io.holdfast.kv.internal.DaemonThreads;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends the server with a last line on the real standard error, even if the heap is full or that
+ * stream is blocked. Everything that it needs is allocated and started beforehand. Thread-safe.
+ */
+final class Halt {
+  private static final long TIMEOUT_MILLIS = 1000;
+  private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS / 2);
+
+  private final Runtime runtime = Runtime.getRuntime();
+  private final FileOutputStream errors = new FileOutputStream(FileDescriptor.err);
+  private final byte[] outOfMemory =
+      "holdfast: halted because it ran out of memory: raise -Xmx or lower the quota.\n"
+          .getBytes(StandardCharsets.UTF_8);
+  private boolean begun;
+
+  /** Starts the thread that halts if the line cannot be written. */
+  void prepare() {
+    // Resolves the classes on this path while there is memory for that.
+    GuardedOutput.drainErrors(0);
+    DaemonThreads.create("holdfast-halt", this::haltWhenLate).start();
+  }
+
+  void outOfMemory() {
+    with(outOfMemory);
+  }
+
+  void with(String line) {
+    with((line + System.lineSeparator()).getBytes(GuardedOutput.errorCharset()));
+  }
+
+  private void with(byte[] line) {
+    try {
+      begin();
+      GuardedOutput.drainErrors(DRAIN_NANOS);
+      errors.write(line);
+    } catch (IOException closed) {
+      // The exit code remains.
+    } finally {
+      runtime.halt(ExitCode.LOCAL_FAULT);
+    }
+  }
+
+  private synchronized void begin() {
+    begun = true;
+    notifyAll();
+  }
+
+  private void haltWhenLate() {
+    try {
+      synchronized (this) {
+        while (!begun) {
+          wait();
+        }
+      }
+      Thread.sleep(TIMEOUT_MILLIS);
+      runtime.halt(ExitCode.LOCAL_FAULT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,6 +1,7 @@
 package io.holdfast.kv.internal;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Printable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,19 @@ public final class Futures {
   public static <T extends @Nullable Object> void forward(
       CompletionStage<? extends T> source, CompletableFuture<T> target) {
     var unused = source.whenComplete((value, failure) -> settle(target, value, failure));
+  }
+
+  /** Returns a copy of an application's stage whose failure later stages can print. */
+  public static <T extends @Nullable Object> CompletionStage<T> printable(
+      CompletionStage<T> stage) {
+    var copy = new CompletableFuture<T>();
+    var unused =
+        stage.handle(
+            (value, failure) ->
+                failure == null
+                    ? copy.complete(value)
+                    : copy.completeExceptionally(Printable.forFuture(failure)));
+    return copy;
   }
 
   /** Runs {@code action} when {@code stage} completes, normally or not. */

@@ -2,6 +2,7 @@ package io.holdfast.config.internal.binding;
 
 import io.holdfast.config.Codec;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.logging.Printable;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -66,7 +67,8 @@ public final class ValidationErrors {
   }
 
   private static String because(Throwable why) {
-    return ": " + (why.getMessage() == null ? why.getClass().getName() : why.getMessage());
+    String message = Printable.message(why);
+    return ": " + (message == null ? why.getClass().getName() : message);
   }
 
   private static String shortened(String value) {

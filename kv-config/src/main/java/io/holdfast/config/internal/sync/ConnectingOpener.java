@@ -7,6 +7,7 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Printable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +73,7 @@ public final class ConnectingOpener implements BucketOpener {
       connected.completeExceptionally(
           new UnavailableException("interrupted while connecting to the store", e));
     } catch (Throwable e) { // Includes Errors: the future must complete so that the view retries.
-      connected.completeExceptionally(e);
+      connected.completeExceptionally(Printable.forFuture(e));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.config.internal.sync;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.logging.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the failures of futures for messages. */
@@ -10,6 +11,7 @@ public final class FailureMessages {
   /** Returns the message of {@code failure}, after unwrapping completion exceptions. */
   public static String text(@Nullable Throwable failure) {
     Throwable cause = failure == null ? null : Waiting.causeOf(failure);
-    return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
+    String message = cause == null ? null : Printable.message(cause);
+    return message == null ? Printable.text(cause) : message;
   }
 }

@@ -22,6 +22,7 @@ import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -233,7 +234,7 @@ public final class DefaultConfigView
 
   @Override
   public void recover(Error cause) {
-    failed("the view was restarted after " + cause);
+    failed("the view was restarted after " + Printable.text(cause));
     mirror.restart();
     values.forEach(value -> update(value).run());
   }

@@ -30,15 +30,33 @@ public final class Printable {
   }
 
   /** Returns {@code failure} if it can be printed, or else a stand-in with its stack trace. */
-  public static Throwable failure(Throwable failure) {
+  static Throwable failure(Throwable failure) {
     try {
       var unused = failure.getMessage();
       failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
       return failure;
     } catch (Throwable unprintable) {
+      return standIn(failure);
+    }
+  }
+
+  /** Like {@link #failure}, for a future, whose later stages hang if {@code toString} throws. */
+  public static Throwable forFuture(Throwable failure) {
+    try {
+      var unused = failure.toString();
+      return failure;
+    } catch (Throwable unprintable) {
+      return standIn(failure);
+    }
+  }
+
+  private static Throwable standIn(Throwable failure) {
+    try {
       var standIn = new RuntimeException(text(failure));
       standIn.setStackTrace(failure.getStackTrace());
       return standIn;
+    } catch (OutOfMemoryError full) {
+      return failure;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.election.internal.partition;
 
+import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
@@ -32,7 +33,9 @@ public final class Outcomes {
   public synchronized void failed(Throwable error) {
     if (failure == null || hasPassed(FAILURE_INTERVAL, failureNanos)) {
       failureNanos = clock.nanos();
-      failure = new Notes.Note(Notes.Kind.ALL_FAILING, "", clock.wallTime() + " " + error);
+      failure =
+          new Notes.Note(
+              Notes.Kind.ALL_FAILING, "", clock.wallTime() + " " + Printable.text(error));
     }
   }
 

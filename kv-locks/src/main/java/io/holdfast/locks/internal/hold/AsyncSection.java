@@ -59,10 +59,11 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
   private void enter(H held) {
     CompletionStage<T> stage = start(held);
     var unusedRelease =
-        stage.whenComplete(
-            (value, error) -> {
-              var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
-            });
+        Futures.printable(stage)
+            .whenComplete(
+                (value, error) -> {
+                  var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
+                });
     // Cancelling a stage need not stop its work, so a caller that leaves must not cancel it.
     held.onLost(reason -> cancel(stage));
   }

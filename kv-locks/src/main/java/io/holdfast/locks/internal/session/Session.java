@@ -12,6 +12,7 @@ import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
@@ -134,7 +135,7 @@ public final class Session implements Supervisor.Client {
 
   @Override
   public void recover(Error cause) {
-    var reason = new LossReason.Forced("its own client after " + cause);
+    var reason = new LossReason.Forced("its own client after " + Printable.text(cause));
     var ending = List.copyOf(leases);
     Runnable abandonRequests = requests.reset();
     ending.forEach(each -> each.distrust(reason));
@@ -144,7 +145,8 @@ public final class Session implements Supervisor.Client {
     removals = new TicketRemovals(this);
     onRecovery.accept(reason);
     var error =
-        new IndeterminateException("the client was restarted after " + cause + "; try again");
+        new IndeterminateException(
+            "the client was restarted after " + Printable.text(cause) + "; try again");
     ending.forEach(each -> each.abort(error));
     List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
     abandonRequests.run();
@@ -497,7 +499,8 @@ public final class Session implements Supervisor.Client {
     return failure == null
         ? requests.reachability.reason()
         : Optional.of(
-            new UnavailableException("the client is restarting after " + failure, failure));
+            new UnavailableException(
+                "the client is restarting after " + Printable.text(failure), failure));
   }
 
   /** Returns whether a retry may succeed or reveal the outcome. */

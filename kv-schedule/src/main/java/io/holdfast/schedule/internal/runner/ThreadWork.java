@@ -2,6 +2,7 @@ package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.Run;
@@ -48,7 +49,7 @@ public final class ThreadWork implements RunningWork {
     if (failure == null) {
       ended.complete(null);
     } else {
-      ended.completeExceptionally(failure);
+      ended.completeExceptionally(Printable.forFuture(failure));
     }
   }
 

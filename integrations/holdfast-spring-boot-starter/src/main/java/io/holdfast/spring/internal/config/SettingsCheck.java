@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.internal.binding.SecretKeys;
+import io.holdfast.kv.internal.logging.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -219,7 +220,7 @@ final class SettingsCheck {
           .collect(Collectors.joining("; "));
     }
     String key = failure.getName().toString();
-    String why = String.valueOf(cause.getMessage());
+    String why = String.valueOf(Printable.message(cause));
     return "'"
         + key
         + "' is invalid"

@@ -160,10 +160,11 @@ public final class Call {
    * ending it earlier does not affect the work.
    */
   public CompletableFuture<@Nullable Object> exitAfter(CompletionStage<?> work) {
+    CompletionStage<?> ending = Futures.printable(work);
     var result = new CompletableFuture<@Nullable Object>();
     var ended = new CompletableFuture<Void>();
     workEnded = ended;
-    var certain = work.handle((value, error) -> grant().whenCertain()).thenCompose(each -> each);
+    var certain = ending.handle((value, error) -> grant().whenCertain()).thenCompose(each -> each);
     BiConsumer<@Nullable Object, @Nullable Throwable> exit =
         (value, error) -> {
           ended.complete(null);
@@ -171,7 +172,7 @@ public final class Call {
           // A rejected release is retried until the lease ends, and does not undo the work.
           Futures.whenDone(grant().exitAsync(), () -> Futures.settle(result, value, failure));
         };
-    var unused = certain.thenCompose(known -> work).whenComplete(exit);
+    var unused = certain.thenCompose(known -> ending).whenComplete(exit);
     return result;
   }
 

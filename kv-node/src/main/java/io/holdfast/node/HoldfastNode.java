@@ -544,8 +544,8 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Sets the handler for fatal storage failures, after which all calls fail. A server typically
-     * exits here. The default does nothing.
+     * Sets the handler for fatal failures, such as a failed disk or a full heap during a write,
+     * after which all calls fail. A server typically exits here. The default does nothing.
      *
      * @param listener receives the failure
      * @return this builder

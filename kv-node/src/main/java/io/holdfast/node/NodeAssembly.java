@@ -188,7 +188,7 @@ final class NodeAssembly {
       ThreadScheduler scheduler, NodeCertificates certificates, @Nullable MeterRegistry registry) {
     Path directory = settings.data();
     if (directory == null) {
-      return DurableNode.alone(InMemoryStore.open(scheduler, registry));
+      return DurableNode.alone(InMemoryStore.open(scheduler, registry, this::failed));
     }
     var options =
         DurableStoreOptions.at(directory)
@@ -198,17 +198,18 @@ final class NodeAssembly {
             .diskLimits(settings.diskLimits())
             .listener(storage)
             .batches(batchLimits())
-            .onFatal(
-                failure -> {
-                  liveness.fail();
-                  onFatal.accept(failure);
-                });
+            .onFatal(this::failed);
     ClusterSetting cluster = settings.cluster();
     if (cluster != null) {
       options.cluster(cluster.options());
     }
     return DurableStore.openNode(
         (registry == null ? options : options.meters(registry)).build(), certificates.peers());
+  }
+
+  private void failed(Throwable failure) {
+    liveness.fail();
+    onFatal.accept(failure);
   }
 
   /** Scales the pending writes with the heap, since the quota does not count them. */

@@ -229,14 +229,15 @@ public final class DurableStore {
     }
     var store =
         new LogBackedStore(
-            "durable, at " + options.dataDirectory(),
-            log,
-            state,
-            spec.scheduler(),
-            options.requestTimeout(),
-            options.rules(),
-            options.meters(),
-            afterClose);
+                "durable, at " + options.dataDirectory(),
+                log,
+                state,
+                spec.scheduler(),
+                options.requestTimeout(),
+                options.rules(),
+                options.meters(),
+                afterClose)
+            .supervised();
     return new DurableNode(
         store,
         log.cluster(),

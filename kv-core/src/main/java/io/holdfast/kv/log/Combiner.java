@@ -1,5 +1,6 @@
 package io.holdfast.kv.log;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -8,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A lock-free serial executor that uses flat combining: a caller that finds it idle runs its own
- * task, then any tasks that others queue in the meantime. Tasks from one thread run in order and
- * must not throw.
+ * task, then any tasks that others queue in the meantime. Tasks from one thread run in order. One
+ * that throws is logged, and does not affect the others.
  *
  * <p>{@link #waiting} counts queued and running tasks. The thread that increments it from 0 runs
  * tasks until it returns to 0. These updates provide the happens-before edge between tasks.
@@ -17,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Combiner {
   /** The number of queued tasks a caller runs before delegating the rest to the executor. */
   private static final int MAX_TASKS_PER_RUN = 1024;
+
+  private static final Log log = Log.of(Combiner.class);
 
   private final Executor helpers;
   private final Queue<Runnable> tasks;
@@ -39,14 +42,17 @@ final class Combiner {
       if (!tasks.isEmpty()) {
         // Another thread's task was queued but not yet counted, and may have run in place of a
         // counted one. An earlier task of this thread may therefore still be queued.
-        tasks.add(task);
+        try {
+          tasks.add(task);
+        } catch (Error notQueued) {
+          leave();
+          throw notQueued;
+        }
         drain();
         return;
       }
-      task.run();
-      if (waiting.decrementAndGet() != 0) {
-        drain();
-      }
+      runSafely(task);
+      leave();
       return;
     }
     tasks.add(task);
@@ -60,9 +66,28 @@ final class Combiner {
     return waiting.get();
   }
 
+  private void leave() {
+    if (waiting.decrementAndGet() != 0) {
+      drain();
+    }
+  }
+
+  /** A failure must not leave the count above zero, or no task would run again. */
+  private static void runSafely(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error failure) {
+      try {
+        log.error("A request to the store failed; continuing with the next one", failure);
+      } catch (Error unreportable) {
+        // The call itself needs memory.
+      }
+    }
+  }
+
   private void drain() {
     for (int ran = 1; ; ran++) {
-      tasks.remove().run();
+      runSafely(tasks.remove());
       if (waiting.decrementAndGet() == 0) {
         return;
       }
@@ -76,7 +101,7 @@ final class Combiner {
     try {
       helpers.execute(this::drain);
       return true;
-    } catch (RejectedExecutionException closed) {
+    } catch (RejectedExecutionException | Error closedOrOutOfMemory) {
       return false;
     }
   }

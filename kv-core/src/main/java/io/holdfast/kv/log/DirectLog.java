@@ -2,6 +2,7 @@ package io.holdfast.kv.log;
 
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
@@ -13,6 +14,8 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +33,22 @@ public final class DirectLog implements CommandLog {
 
   private static final Log log = Log.of(DirectLog.class);
 
-  private final Scheduler scheduler;
+  private final Consumer<Throwable> onFatal;
+  private final AtomicBoolean reported = new AtomicBoolean();
   private final Combiner applying;
   private final AppliedState state;
   private final LogClock clock;
 
   private long index;
-  private @Nullable Stop stop;
+  private boolean stopped;
+  private volatile @Nullable Throwable fatal;
 
   private volatile boolean closed;
   private volatile long leaseNanos;
-  private volatile Scheduler.Cancellation nextTick = () -> {};
+  private volatile Scheduler.Cancellation timer = () -> {};
 
-  private DirectLog(AppliedState state, Scheduler scheduler) {
-    this.scheduler = scheduler;
+  private DirectLog(AppliedState state, Scheduler scheduler, Consumer<Throwable> onFatal) {
+    this.onFatal = onFatal;
     this.applying = new Combiner(scheduler);
     this.state = state;
     this.clock = new LogClock(scheduler.clock(), ClockPolicy.LONGEST_STEP);
@@ -58,8 +63,15 @@ public final class DirectLog implements CommandLog {
    * @param scheduler runs expiry ticks and long backlogs; the caller closes it after the log
    */
   public static DirectLog open(AppliedState state, Scheduler scheduler) {
-    var opened = new DirectLog(state, scheduler);
-    opened.scheduleTick();
+    return open(state, scheduler, failure -> {});
+  }
+
+  /** Opens a log that calls {@code onFatal} on the scheduler after a failure has stopped it. */
+  @Internal
+  public static DirectLog open(
+      AppliedState state, Scheduler scheduler, Consumer<Throwable> onFatal) {
+    var opened = new DirectLog(state, scheduler, onFatal);
+    opened.timer = scheduler.repeat(ClockPolicy.TICK, opened::onTimer);
     return opened;
   }
 
@@ -80,7 +92,7 @@ public final class DirectLog implements CommandLog {
   public CompletableFuture<Void> readBarrier() {
     // Commands are applied before they are acknowledged, so there is nothing to wait for.
     return closed
-        ? CompletableFuture.failedFuture(Stop.CLOSED.failure())
+        ? CompletableFuture.failedFuture(stopFailure())
         : CompletableFuture.completedFuture(null);
   }
 
@@ -94,14 +106,14 @@ public final class DirectLog implements CommandLog {
     var result = new CompletableFuture<T>();
     applying.run(
         () -> {
-          if (stop != null) {
-            result.completeExceptionally(stop.failure());
+          if (stopped) {
+            result.completeExceptionally(stopFailure());
             return;
           }
           T seen;
           try {
             seen = look.get();
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
             return;
           }
@@ -127,18 +139,13 @@ public final class DirectLog implements CommandLog {
   @Override
   public void close() {
     closed = true;
-    nextTick.cancel();
-    applying.run(
-        () -> {
-          if (stop == null) {
-            stop = Stop.CLOSED;
-          }
-        });
+    timer.cancel();
+    applying.run(() -> stopped = true);
   }
 
   private void apply(Command command, CompletableFuture<Outcome> result) {
-    if (stop != null) {
-      result.completeExceptionally(stop.failure());
+    if (stopped) {
+      result.completeExceptionally(stopFailure());
       return;
     }
     Outcome outcome;
@@ -165,15 +172,21 @@ public final class DirectLog implements CommandLog {
     return now;
   }
 
-  private void scheduleTick() {
-    nextTick = scheduler.schedule(ClockPolicy.TICK, () -> applying.run(this::tick));
-    if (closed) {
-      nextTick.cancel();
+  private void onTimer() {
+    Throwable failure = fatal;
+    if (failure == null) {
+      applying.run(this::tick);
+    } else if (reported.compareAndSet(false, true)) {
+      try {
+        onFatal.accept(failure);
+      } catch (OutOfMemoryError stillFull) {
+        reported.set(false);
+      }
     }
   }
 
   private void tick() {
-    if (stop != null) {
+    if (stopped) {
       return;
     }
     var now = stamp();
@@ -191,30 +204,25 @@ public final class DirectLog implements CommandLog {
           && advanced.leavesMoreDue(before, state.nextDeadline(), now.lease())) {
         // Continue after the commands already queued.
         applying.run(this::tick);
-        return;
       }
     }
-    scheduleTick();
   }
 
   /** Stops all reads and writes, because the state may be partially updated. */
   private void stopAfter(Command command, Throwable broken) {
-    log.error("Applying {} as entry {} failed; stopping the store", command, index, broken);
+    // Before anything that needs memory.
+    fatal = broken;
+    stopped = true;
     closed = true;
-    stop = new Stop("the store has stopped: applying an earlier command failed", broken);
+    log.error("Applying {} as entry {} failed; stopping the store", command, index, broken);
   }
 
-  /**
-   * The reason the log stopped. Each caller gets a new exception, because blocking calls attach
-   * their stack traces to it.
-   */
-  private record Stop(String message, @Nullable Throwable cause) {
-    static final Stop CLOSED = new Stop("the store is closed: open a new one", null);
-
-    StoreClosedException failure() {
-      return cause == null
-          ? new StoreClosedException(message)
-          : new StoreClosedException(message, cause);
-    }
+  /** Each caller gets a new exception, because blocking calls attach their stack traces to it. */
+  private StoreClosedException stopFailure() {
+    Throwable cause = fatal;
+    return cause == null
+        ? new StoreClosedException("the store is closed: open a new one")
+        : new StoreClosedException(
+            "the store has stopped: applying an earlier command failed", cause);
   }
 }

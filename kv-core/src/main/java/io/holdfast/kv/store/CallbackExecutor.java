@@ -38,6 +38,13 @@ final class CallbackExecutor implements Executor {
     }
   }
 
+  /** Starts a thread for tasks that an error has left without one. */
+  void resume() {
+    if (!tasks.isEmpty() && !isStarted()) {
+      drain();
+    }
+  }
+
   /** Ensures that a thread is starting. Returns false after shutdown. */
   private boolean isStarted() {
     if (!starting.compareAndSet(false, true)) {
@@ -49,6 +56,10 @@ final class CallbackExecutor implements Executor {
     } catch (RejectedExecutionException closed) {
       starting.set(false);
       return false;
+    } catch (Error outOfMemory) {
+      // The next task, or resume(), tries again.
+      starting.set(false);
+      return true;
     }
   }
 

@@ -1,11 +1,13 @@
 package io.holdfast.kv.store;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens non-persistent, in-process stores for tests and experiments. */
@@ -21,7 +23,7 @@ public final class InMemoryStore {
    */
   public static LocalStore open() {
     var scheduler = ThreadScheduler.create("holdfast-memory");
-    return open(scheduler, null, scheduler::close);
+    return open(scheduler, null, scheduler::close, failure -> {});
   }
 
   /**
@@ -32,7 +34,7 @@ public final class InMemoryStore {
    * @return the store
    */
   public static LocalStore open(Scheduler scheduler) {
-    return open(scheduler, null, () -> {});
+    return open(scheduler, null, () -> {}, failure -> {});
   }
 
   /**
@@ -44,20 +46,31 @@ public final class InMemoryStore {
    * @return the store
    */
   public static LocalStore open(Scheduler scheduler, @Nullable MeterRegistry meters) {
-    return open(scheduler, meters, () -> {});
+    return open(scheduler, meters, failure -> {});
+  }
+
+  /** Opens a store that calls {@code onFatal} after a failure has stopped it. */
+  @Internal
+  public static LocalStore open(
+      Scheduler scheduler, @Nullable MeterRegistry meters, Consumer<Throwable> onFatal) {
+    return open(scheduler, meters, () -> {}, onFatal);
   }
 
   private static LocalStore open(
-      Scheduler scheduler, @Nullable MeterRegistry meters, Runnable afterClose) {
+      Scheduler scheduler,
+      @Nullable MeterRegistry meters,
+      Runnable afterClose,
+      Consumer<Throwable> onFatal) {
     var state = new StateMachine();
     return new LogBackedStore(
-        DESCRIPTION,
-        DirectLog.open(state, scheduler),
-        state,
-        scheduler,
-        LogBackedStore.DEFAULT_TIMEOUT,
-        CommandRules.DEFAULT,
-        meters,
-        afterClose);
+            DESCRIPTION,
+            DirectLog.open(state, scheduler, onFatal),
+            state,
+            scheduler,
+            LogBackedStore.DEFAULT_TIMEOUT,
+            CommandRules.DEFAULT,
+            meters,
+            afterClose)
+        .supervised();
   }
 }

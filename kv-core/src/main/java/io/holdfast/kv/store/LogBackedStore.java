@@ -8,6 +8,7 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
@@ -23,6 +24,7 @@ import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.internal.Compaction;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.Sender;
@@ -65,6 +67,7 @@ public final class LogBackedStore implements LocalStore {
   private final Set<WatchDispatcher> watches = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile Scheduler.Cancellation supervision = () -> {};
 
   /**
    * Creates a store with default settings.
@@ -108,6 +111,24 @@ public final class LogBackedStore implements LocalStore {
         new Capabilities(description, true, true, TtlPrecision.MILLIS, log.durability());
     this.afterClose = afterClose;
     events.opened(state.view(), watches);
+  }
+
+  /**
+   * Starts a timer that finishes whatever an error, such as a full heap, has left undone. Call at
+   * most once, before the store is shared.
+   *
+   * @return this store
+   */
+  @Internal
+  public LogBackedStore supervised() {
+    supervision = scheduler.repeat(Supervisor.PERIOD, this::recover);
+    return this;
+  }
+
+  private void recover() {
+    callbacks.resume();
+    requests.recover();
+    watches.forEach(WatchDispatcher::recover);
   }
 
   @Override
@@ -237,6 +258,7 @@ public final class LogBackedStore implements LocalStore {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    supervision.cancel();
     reads.close();
     watches.forEach(watch -> watch.end(closedFailure()));
     log.close();

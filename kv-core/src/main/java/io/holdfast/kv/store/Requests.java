@@ -1,11 +1,14 @@
 package io.holdfast.kv.store;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.LostCalls;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -27,6 +30,7 @@ final class Requests {
   private final Executor callbacks;
   private final Duration timeout;
   private final Duration sweepInterval;
+  private final LostCalls lost;
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -34,6 +38,7 @@ final class Requests {
     this.scheduler = scheduler;
     this.callbacks = callbacks;
     this.timeout = timeout;
+    this.lost = new LostCalls(callbacks, timeout);
     this.sweepInterval = timeout.dividedBy(SWEEPS_PER_TIMEOUT);
   }
 
@@ -61,12 +66,46 @@ final class Requests {
     if (answer.isDone()) {
       return answer;
     }
-    var onCallbackThread = new CompletableFuture<T>();
+    var delivery = new Delivery<>(answer);
+    lost.add(delivery, 2);
     CompletionStage<T> inward = answer;
     inward.whenComplete(
-        (value, failure) ->
-            callbacks.execute(() -> settle(onCallbackThread, value, failure, Function.identity())));
-    return onCallbackThread;
+        (value, failure) -> callbacks.execute(() -> delivery.complete(value, failure)));
+    return delivery.result;
+  }
+
+  /** An answer on its way to a callback thread. */
+  private final class Delivery<T> extends LostCalls.Watched {
+    final CompletableFuture<T> result = new CompletableFuture<>();
+    private final CompletableFuture<T> answer;
+
+    Delivery(CompletableFuture<T> answer) {
+      this.answer = answer;
+    }
+
+    void complete(T value, @Nullable Throwable failure) {
+      settle(result, value, failure, Function.identity());
+      lost.remove(this);
+    }
+
+    @Override
+    protected void abandon() {
+      answer.completeExceptionally(
+          new IndeterminateException(
+              "the store's reply was lost in this process, which may have run out of memory; read"
+                  + " the current state before retrying"));
+      try {
+        complete(answer.join(), null);
+      } catch (CompletionException e) {
+        result.completeExceptionally(Waiting.causeOf(e));
+      }
+    }
+  }
+
+  /** Ends the requests whose timer or answer an error has swallowed. Call once a second. */
+  void recover() {
+    expire();
+    lost.sweep();
   }
 
   Duration timeout() {
@@ -98,16 +137,22 @@ final class Requests {
     }
   }
 
-  private void sweep() {
+  private void expire() {
     long now = scheduler.clock().nanos();
     for (Waiter oldest = waiters.peek();
         oldest != null && oldest.isExpired(now);
         oldest = waiters.peek()) {
-      waiters.remove();
+
       if (!oldest.answer().isDone()) {
         oldest.answer().completeExceptionally(oldest.onTimeout().get());
       }
+      // Last, because the step above can fail.
+      waiters.remove(oldest);
     }
+  }
+
+  private void sweep() {
+    expire();
     if (!waiters.isEmpty()) {
       scheduler.schedule(sweepInterval, this::sweep);
       return;

@@ -50,6 +50,9 @@ final class WatchDispatcher implements Watch {
   private volatile boolean ended;
   private volatile long revision;
 
+  /** Set if an error may have swallowed entries or a wake-up. */
+  private volatile boolean damaged;
+
   /**
    * The number of queued or running delivery tasks; zero means caught up. Incremented on the apply
    * thread before a write is acknowledged.
@@ -72,7 +75,7 @@ final class WatchDispatcher implements Watch {
     this.calls = new ListenerCall("bucket '" + bucket + "'", clock);
     this.events = events;
     this.onEnd = onEnd;
-    this.mailbox = new Mailbox(callbacks);
+    this.mailbox = new Mailbox(callbacks, error -> damaged = true);
   }
 
   @Override
@@ -106,6 +109,13 @@ final class WatchDispatcher implements Watch {
     mailbox.execute(() -> endNow(reason));
   }
 
+  /** Resynchronizes the watch if an error has interrupted it. */
+  void recover() {
+    if (damaged) {
+      wake();
+    }
+  }
+
   private void open() {
     BucketView found = view.bucket(bucket);
     if (found == null) {
@@ -130,6 +140,11 @@ final class WatchDispatcher implements Watch {
   }
 
   private void readBatch() {
+    if (damaged && !ended) {
+      damaged = false;
+      resync(revision + 1);
+      return;
+    }
     if (ended || cursor == null) {
       return;
     }

@@ -71,4 +71,23 @@ class CombinerTest {
     assertEquals(List.of("held", "first", "second"), order);
     assertEquals(0, combiner.waiting());
   }
+
+  @Test
+  void shouldRunLaterTasksAfterAnError() {
+    var combiner = new Combiner(Runnable::run);
+    Runnable failing =
+        () -> {
+          throw new InternalError("thrown on purpose");
+        };
+
+    combiner.run(
+        () -> {
+          combiner.run(failing);
+          combiner.run(() -> order.add("queued"));
+          failing.run();
+        });
+    combiner.run(() -> order.add("later"));
+
+    assertEquals(List.of("queued", "later"), order);
+  }
 }

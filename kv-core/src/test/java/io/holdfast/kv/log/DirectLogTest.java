@@ -207,4 +207,25 @@ class DirectLogTest {
   private static Command command(String bucket) {
     return new Command.DeleteBucket(bucket);
   }
+
+  @Test
+  void shouldReportAFatalFailureOnceThereIsMemory() {
+    var reports = new ArrayList<String>();
+    var reporting =
+        DirectLog.open(
+            state,
+            time,
+            failure -> {
+              reports.add(failure.getMessage());
+              if (reports.size() == 1) {
+                throw new OutOfMemoryError();
+              }
+            });
+    state.broken = true;
+
+    assertTrue(reporting.submit(command("a")).isCompletedExceptionally());
+    time.advance(Duration.ofSeconds(5));
+
+    assertEquals(List.of("broken on purpose", "broken on purpose"), reports);
+  }
 }

@@ -253,7 +253,9 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
   }
 
   private CompletableFuture<JsonFields> make(Call call, String unsupported) {
-    return ApiFutures.of(requester.send(call).thenApply(reply -> result(reply, unsupported)))
+    var fields = requester.send(call).thenApply(reply -> result(reply, unsupported));
+    ApiFutures futures = requester.futures();
+    return (call.effect() == Effect.READ ? futures.read(fields) : futures.write(fields))
         .toCompletableFuture();
   }
 

@@ -30,7 +30,6 @@ import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
-import io.holdfast.net.remote.internal.request.ApiFutures;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.CallbackExecutor;
 import io.holdfast.net.remote.internal.request.Requester;
@@ -189,16 +188,18 @@ public final class RemoteStore implements KeyValueStore {
 
   /** Requests the server's extension info. The result is empty for a standard NATS server. */
   private static CompletionStage<Optional<InfoReply>> probe(Requester requester) {
-    return ApiFutures.of(
-        requester
-            .send(
-                Call.read(
-                    "get server info", new Outgoing(ExtensionSubject.info(), InfoRequest.BODY)))
-            .thenApply(
-                reply ->
-                    reply.isNoResponders() || reply.error().isPresent()
-                        ? Optional.empty()
-                        : Optional.of(InfoReply.read(reply.result()))));
+    return requester
+        .futures()
+        .read(
+            requester
+                .send(
+                    Call.read(
+                        "get server info", new Outgoing(ExtensionSubject.info(), InfoRequest.BODY)))
+                .thenApply(
+                    reply ->
+                        reply.isNoResponders() || reply.error().isPresent()
+                            ? Optional.empty()
+                            : Optional.of(InfoReply.read(reply.result()))));
   }
 
   private static Capabilities holdfast(Transport transport, InfoReply info) {
@@ -231,15 +232,18 @@ public final class RemoteStore implements KeyValueStore {
 
   @Override
   public CompletionStage<Bucket> createBucketAsync(BucketConfig config) {
-    return ApiFutures.of(
-        streams.create(CommandRules.check(config)).thenApply(done -> bucketOf(config.name())));
+    return requester
+        .futures()
+        .write(
+            streams.create(CommandRules.check(config)).thenApply(done -> bucketOf(config.name())));
   }
 
   @Override
   public CompletionStage<Bucket> bucketAsync(String name) {
     Names.checkBucket(name);
-    return ApiFutures.of(
-        streams.bucketState(name, Call.Lane.NORMAL).thenApply(bucketState -> bucketOf(name)));
+    return requester
+        .futures()
+        .read(streams.bucketState(name, Call.Lane.NORMAL).thenApply(bucketState -> bucketOf(name)));
   }
 
   @Override
@@ -247,19 +251,21 @@ public final class RemoteStore implements KeyValueStore {
     // A NATS server accepts sources and mappings that these rules do not.
     CommandRules.check(
         holdfast ? config : config.toBuilder().sources(List.of()).republish(null).build());
-    return ApiFutures.of(streams.update(config).thenApply(done -> bucketOf(config.name())));
+    return requester
+        .futures()
+        .write(streams.update(config).thenApply(done -> bucketOf(config.name())));
   }
 
   @Override
   public CompletionStage<Boolean> deleteBucketAsync(String name) {
     Names.checkBucket(name);
-    return ApiFutures.of(streams.delete(name));
+    return requester.futures().write(streams.delete(name));
   }
 
   @Override
   public CompletionStage<List<BucketStatus>> bucketsAsync() {
     CompletionStage<List<BucketStatus>> all = streams.all();
-    return ApiFutures.of(all);
+    return requester.futures().looping().read(all);
   }
 
   StreamClient streams() {
@@ -271,7 +277,8 @@ public final class RemoteStore implements KeyValueStore {
   }
 
   private Bucket bucketOf(String name) {
-    return new RemoteBucket(name, reads, writes, streams, watches, consumers, direct, callbacks);
+    return new RemoteBucket(
+        name, reads, writes, streams, watches, consumers, requester.futures(), direct, callbacks);
   }
 
   @Override

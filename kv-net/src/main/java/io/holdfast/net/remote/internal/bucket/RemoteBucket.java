@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket of a remote store. Thread-safe. */
@@ -41,6 +42,7 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   private final StreamClient streams;
   private final WatchManager watches;
   private final ConsumerListing consumers;
+  private final ApiFutures futures;
   private final @Nullable Direct direct;
   private final Executor listenerExecutor;
 
@@ -57,6 +59,7 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
       StreamClient streams,
       WatchManager watches,
       ConsumerListing consumers,
+      ApiFutures futures,
       @Nullable Direct direct,
       Executor listenerExecutor) {
     this.name = name;
@@ -65,6 +68,7 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
     this.streams = streams;
     this.watches = watches;
     this.consumers = consumers;
+    this.futures = futures;
     this.direct = direct;
     this.listenerExecutor = listenerExecutor;
   }
@@ -77,7 +81,15 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
     return direct == null
         ? this
         : new RemoteBucket(
-            name, direct.reads, direct.writes, streams, watches, consumers, null, Runnable::run);
+            name,
+            direct.reads,
+            direct.writes,
+            streams,
+            watches,
+            consumers,
+            futures,
+            null,
+            Runnable::run);
   }
 
   @Override
@@ -88,7 +100,7 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   @Override
   public CompletionStage<Optional<Entry>> getAsync(String key, Consistency consistency) {
     Names.checkKey(key);
-    return ApiFutures.of(
+    return futures.read(
         reads
             .newest(name, key, consistency)
             .thenApply(found -> found.filter(entry -> !entry.isMarker())));
@@ -98,12 +110,12 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   public CompletionStage<Optional<Entry>> getRevisionAsync(String key, long revision) {
     Names.checkKey(key);
     CommandRules.checkRevision(key, revision);
-    return ApiFutures.of(reads.at(name, key, revision));
+    return futures.read(reads.at(name, key, revision));
   }
 
   @Override
   public CompletionStage<Listing<String>> keysAsync(String... filters) {
-    return ApiFutures.of(
+    return listing(
         reads
             .list(name, checked(filters), false)
             .thenApply(
@@ -115,23 +127,23 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
 
   @Override
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
-    return ApiFutures.of(reads.list(name, checked(filters), true));
+    return listing(reads.list(name, checked(filters), true));
   }
 
   @Override
   public CompletionStage<ListingDigest> digestAsync(String... filters) {
-    return ApiFutures.of(reads.digest(name, checked(filters)));
+    return listing(reads.digest(name, checked(filters)));
   }
 
   @Override
   public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
-    return ApiFutures.of(reads.ranges(name, KeyRange.checkAll(ranges)));
+    return listing(reads.ranges(name, KeyRange.checkAll(ranges)));
   }
 
   @Override
   public CompletionStage<Listing<Entry>> historyAsync(String key) {
     Names.checkKey(key);
-    return ApiFutures.of(reads.history(name, key));
+    return listing(reads.history(name, key));
   }
 
   @Override
@@ -173,17 +185,17 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   @Override
   public CompletionStage<Transaction.Result> commitAsync(Transaction transaction) {
     ApplicationHeaders.check(CommandRules.check(transaction));
-    return ApiFutures.of(watches.whenPositioned(() -> writes.commit(name, transaction)));
+    return whenPositioned(futures, () -> writes.commit(name, transaction));
   }
 
   @Override
   public CompletionStage<BucketStatus> statusAsync() {
-    return ApiFutures.of(streams.status(name));
+    return futures.read(streams.status(name));
   }
 
   /** See {@link StreamClient#deletedKeys}. */
   public CompletionStage<Long> deletedKeys() {
-    return ApiFutures.of(streams.deletedKeys(name));
+    return futures.read(streams.deletedKeys(name));
   }
 
   @Override
@@ -194,12 +206,12 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
 
   @Override
   public CompletionStage<Listing<Entry>> markers(long from, long to) {
-    return ApiFutures.of(consumers.markers(name, from, to));
+    return listing(consumers.markers(name, from, to));
   }
 
   @Override
   public CompletionStage<Long> purgeBelow(String key, long revision, long incarnation) {
-    return ApiFutures.of(streams.purge(name, key, revision, incarnation));
+    return futures.write(streams.purge(name, key, revision, incarnation));
   }
 
   @Override
@@ -220,7 +232,24 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
   private CompletionStage<Long> write(Operation operation, @Nullable Condition expectation) {
     ApplicationHeaders.check(CommandRules.check(operation));
 
-    return ApiFutures.of(watches.whenPositioned(() -> writes.write(name, operation, expectation)));
+    boolean loops = writes instanceof PlainWrites && expectation instanceof Condition.KeyAbsent;
+    return whenPositioned(
+        loops ? futures.looping() : futures, () -> writes.write(name, operation, expectation));
+  }
+
+  private <T> CompletionStage<T> whenPositioned(
+      ApiFutures adapter, Supplier<CompletionStage<T>> write) {
+    return adapter.deferredWrite(
+        checkWanted ->
+            watches.whenPositioned(
+                () -> {
+                  checkWanted.run();
+                  return write.get();
+                }));
+  }
+
+  private <T> CompletionStage<T> listing(CompletionStage<T> inner) {
+    return futures.listing(inner, () -> consumers.isStreaming(name));
   }
 
   private static List<String> checked(String[] filters) {

@@ -1,16 +1,13 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import io.github.resilience4j.core.IntervalFunction;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.LostCalls;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.protocol.DomainSubject;
@@ -27,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * registered calls, and each call checks {@code closed} and sets the timer after registering.
  */
 public final class Requester implements CallSender, Transport.Listener {
-
-  /** The number of trial calls while the circuit breaker is half-open. */
-  private static final int PROBES = 3;
 
   /**
    * The bytes of ordinary writes on the connection, and so the most that a renewal waits behind.
@@ -69,7 +63,9 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Duration attemptTimeout;
   private final int maxInFlight;
   private final IntervalFunction backoff;
-  private final CircuitBreaker breaker;
+  private final Breaker breaker;
+  private final LostCalls lost;
+  private final ApiFutures futures;
   private final RemoteListener events;
   private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
 
@@ -105,34 +101,23 @@ public final class Requester implements CallSender, Transport.Listener {
     this.maxInFlight = options.maxInFlight();
     this.events = events;
     this.backoff = ConnectionSettings.backoff(options);
-    this.breaker = breaker(options, scheduler);
+    this.breaker = new Breaker(options, scheduler);
+    this.lost = new LostCalls(callbacks, timeout);
+    this.futures = new ApiFutures(lost);
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
     this.failoverLimit = new FailoverLimit(scheduler.clock(), options);
-    this.sweep = scheduler.repeat(Supervisor.PERIOD, deadlineTimer::fireNow);
+    this.sweep = scheduler.repeat(Supervisor.PERIOD, this::sweep);
   }
 
-  private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
-    var wanted = options.breaker();
-    var config =
-        CircuitBreakerConfig.custom()
-            .slidingWindow(wanted.window(), wanted.window(), SlidingWindowType.COUNT_BASED)
-            .failureRateThreshold(wanted.failurePercent())
-            .waitDurationInOpenState(wanted.openFor())
-            .permittedNumberOfCallsInHalfOpenState(Math.min(PROBES, wanted.window()))
-            .recordException(Requester::isUnanswered)
-            .currentTimestampFunction(clock -> scheduler.clock().nanos(), TimeUnit.NANOSECONDS);
-    try {
-      config.clock(new MonotonicClockAdapter(scheduler.clock()));
-    } catch (NoSuchMethodError ignored) {
-      // Resilience4j 2.2, which Spring Cloud 2025.0 manages, times an open breaker by the wall
-      // clock.
-    }
-    return CircuitBreaker.of(options.connectionName(), config.build());
+  private void sweep() {
+    deadlineTimer.fireNow();
+    order.execute(order::removeFinished);
+    lost.sweep();
   }
 
-  /** Only unanswered calls count as failures; a rejection shows that the server is up. */
-  private static boolean isUnanswered(Throwable failure) {
-    return failure instanceof UnavailableException || failure instanceof IndeterminateException;
+  /** Returns the adapter through which results reach the application. */
+  public ApiFutures futures() {
+    return futures;
   }
 
   @Override
@@ -174,8 +159,10 @@ public final class Requester implements CallSender, Transport.Listener {
             backoff,
             share.executor,
             ordered ? order : null);
-    share.inFlight.incrementAndGet();
     List<String> keys = ordered ? call.keys() : List.of();
+    var claim = new Claim(pending, share, keys);
+    lost.add(claim, 2);
+    claim.count();
     for (String key : keys) {
       PendingCall earlier = lastWrites.put(key, pending);
       if (earlier != null && !earlier.equals(pending)) {
@@ -183,23 +170,20 @@ public final class Requester implements CallSender, Transport.Listener {
       }
     }
     CompletionStage<Reply> outcome = pending.outcome();
-    // Completed last, so that the caller's next call does not count this one as in flight.
-    var result = new CompletableFuture<Reply>();
+
     outcome.whenComplete(
         (reply, failure) -> {
           try {
-            pendingCalls.remove(pending);
-            keys.forEach(key -> lastWrites.remove(key, pending));
-            share.inFlight.decrementAndGet();
+            claim.release();
             long took = scheduler.clock().nanos() - started;
             if (!reserved) {
-              record(took, failure);
+              breaker.record(took, failure);
             }
             events.ended(call, took, pending.attempts(), failure);
           } finally {
             // The application's callbacks may block, so they leave the order's mailbox.
             Executor completer = ordered ? share.executor : Runnable::run;
-            completer.execute(() -> complete(result, reply, failure));
+            completer.execute(() -> claim.complete(reply, failure));
           }
         });
     if ((reserved && !ordered) || call.writeBytes() < 0) {
@@ -210,7 +194,10 @@ public final class Requester implements CallSender, Transport.Listener {
               .writes.submit(
                   this,
                   Math.max(MIN_WRITE_BYTES, call.writeBytes()),
-                  turn -> startWrite(pending, started));
+                  turn -> {
+                    claim.permit = turn;
+                    startWrite(pending, started);
+                  });
       outcome.whenComplete(
           (reply, failure) -> {
             if (failure == null) {
@@ -219,7 +206,7 @@ public final class Requester implements CallSender, Transport.Listener {
             permit.release();
           });
     }
-    return result;
+    return claim.result;
   }
 
   /** A lock client's write joins the order only behind an unfinished write to the same key. */
@@ -229,12 +216,59 @@ public final class Requester implements CallSender, Transport.Listener {
             || (!lastWrites.isEmpty() && call.keys().stream().anyMatch(lastWrites::containsKey)));
   }
 
-  private static void complete(
-      CompletableFuture<Reply> result, Reply reply, @Nullable Throwable failure) {
-    if (failure == null) {
-      result.complete(reply);
-    } else {
-      result.completeExceptionally(failure);
+  /** What a call takes from the client, and must return even if an error interrupts it. */
+  private final class Claim extends LostCalls.Watched {
+    /** Completed last, so that the caller's next call does not count this one as in flight. */
+    final CompletableFuture<Reply> result = new CompletableFuture<>();
+
+    private final PendingCall pending;
+    private final Share share;
+    private final List<String> keys;
+    private final AtomicBoolean counted = new AtomicBoolean();
+    private volatile boolean released;
+    volatile FairLimiter.@Nullable Permit permit;
+
+    Claim(PendingCall pending, Share share, List<String> keys) {
+      this.pending = pending;
+      this.share = share;
+      this.keys = keys;
+    }
+
+    void count() {
+      share.inFlight.incrementAndGet();
+      counted.set(true);
+    }
+
+    /** Idempotent. */
+    void release() {
+      pendingCalls.remove(pending);
+      keys.forEach(key -> lastWrites.remove(key, pending));
+      if (counted.getAndSet(false)) {
+        share.inFlight.decrementAndGet();
+      }
+      FairLimiter.Permit turn = permit;
+      if (turn != null) {
+        turn.release();
+      }
+      released = true;
+    }
+
+    void complete(Reply reply, @Nullable Throwable failure) {
+      if (failure == null) {
+        result.complete(reply);
+      } else {
+        result.completeExceptionally(failure);
+      }
+      if (released) {
+        lost.remove(this);
+      }
+    }
+
+    @Override
+    protected void abandon() {
+      pending.abort("an error in this process interrupted the call");
+      release();
+      var unused = pending.outcome().whenCompleteAsync(this::complete, callbacks);
     }
   }
 
@@ -280,7 +314,7 @@ public final class Requester implements CallSender, Transport.Listener {
               + transport.url()
               + " are in flight already; try again later");
     }
-    if (!breaker.tryAcquirePermission()) {
+    if (!breaker.permits()) {
       return new UnavailableException(
           call.describe()
               + ": the server at "
@@ -335,14 +369,6 @@ public final class Requester implements CallSender, Transport.Listener {
         new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null));
   }
 
-  private void record(long nanos, @Nullable Throwable failure) {
-    if (failure == null) {
-      breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
-    } else {
-      breaker.onError(nanos, TimeUnit.NANOSECONDS, failure);
-    }
-  }
-
   private CompletionStage<Reply> failedLater(HoldfastException refusal) {
     var failed = new CompletableFuture<Reply>();
     callbacks.execute(() -> failed.completeExceptionally(refusal));
@@ -394,7 +420,7 @@ public final class Requester implements CallSender, Transport.Listener {
   }
 
   public boolean isBreakerOpen() {
-    return breaker.getState() == CircuitBreaker.State.OPEN;
+    return breaker.isOpen();
   }
 
   /** Fails all pending and future calls. Idempotent. */

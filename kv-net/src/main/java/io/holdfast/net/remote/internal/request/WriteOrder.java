@@ -56,6 +56,13 @@ final class WriteOrder implements Executor {
     }
   }
 
+  /** Removes finished writes whose removal an error has swallowed, and which hold up the rest. */
+  void removeFinished() {
+    while (!unfinished.isEmpty() && unfinished.iterator().next().isDone()) {
+      remove(unfinished.iterator().next());
+    }
+  }
+
   boolean isOldest(PendingCall write) {
     return !unfinished.isEmpty() && unfinished.iterator().next().equals(write);
   }

@@ -20,9 +20,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists entries with a watch that closes after the initial state. Keys that change during the
@@ -36,6 +41,7 @@ public final class ConsumerListing {
   /** Each running listing holds its whole result in memory and shares the connection. */
   private final FairLimiter running = new FairLimiter(MAX_RUNNING_PER_BUCKET, MAX_RUNNING);
 
+  private final Set<Run> open = ConcurrentHashMap.newKeySet();
   private final WatchManager watches;
   private final Scheduler scheduler;
   private final Duration idleTimeout;
@@ -81,18 +87,12 @@ public final class ConsumerListing {
     if (running.waiting(bucket) >= MAX_WAITING_PER_BUCKET) {
       return CompletableFuture.failedFuture(overloaded(bucket));
     }
-    var turn = new CompletableFuture<Void>();
-    var timeout =
-        scheduler.schedule(idleTimeout, () -> turn.completeExceptionally(overloaded(bucket)));
-    var permit =
-        running.submit(
-            bucket,
-            started -> {
-              timeout.cancel();
-              turn.complete(null);
-            });
-    return turn.thenCompose(started -> stream(bucket, options, sink))
-        .whenComplete((revision, failure) -> permit.release());
+    return new Run(bucket, options, sink).submit();
+  }
+
+  /** Returns whether a listing of the bucket is in progress, under its own timeout. */
+  public boolean isStreaming(String bucket) {
+    return open.stream().anyMatch(run -> run.bucket.equals(bucket));
   }
 
   private static OverloadedException overloaded(String bucket) {
@@ -103,37 +103,73 @@ public final class ConsumerListing {
         MAX_RUNNING_PER_BUCKET);
   }
 
-  private CompletionStage<Long> stream(String bucket, WatchOptions options, Sink sink) {
-    var done = new CompletableFuture<Long>();
-    var seen = new AtomicLong();
-    Watch watch = watches.open(bucket, options, new Collector(sink, seen, done));
-    CompletionStage<Long> outcome = done;
-    outcome.whenComplete((revision, failure) -> watch.close());
-    checkProgress(bucket, seen, -1, done);
-    return outcome;
-  }
+  /** One listing. Its timer repeats until it has ended, because an error can interrupt any step. */
+  private final class Run {
+    private final String bucket;
+    private final WatchOptions options;
+    private final Sink sink;
+    private final CompletableFuture<Long> done = new CompletableFuture<>();
+    private final AtomicLong seen = new AtomicLong();
+    private final AtomicLong checked = new AtomicLong(-1);
+    private volatile Scheduler.Cancellation timer = () -> {};
+    private volatile FairLimiter.@Nullable Permit permit;
+    private volatile @Nullable Watch watch;
+    private volatile boolean started;
 
-  private void checkProgress(
-      String bucket, AtomicLong seen, long before, CompletableFuture<Long> done) {
-    var check =
-        scheduler.schedule(
-            idleTimeout,
-            () -> {
-              long now = seen.get();
-              if (now == before) {
-                done.completeExceptionally(
-                    new UnavailableException(
-                        "listing bucket '"
-                            + bucket
-                            + "' made no progress for "
-                            + DurationText.display(idleTimeout)
-                            + ": try again"));
-              } else {
-                checkProgress(bucket, seen, now, done);
-              }
-            });
-    CompletionStage<Long> outcome = done;
-    outcome.whenComplete((revision, failure) -> check.cancel());
+    Run(String bucket, WatchOptions options, Sink sink) {
+      this.bucket = bucket;
+      this.options = options;
+      this.sink = sink;
+    }
+
+    CompletionStage<Long> submit() {
+      timer = scheduler.repeat(idleTimeout, this::check);
+      open.add(this);
+      permit = running.submit(bucket, turn -> start());
+      return done.whenComplete((revision, failure) -> end());
+    }
+
+    private void start() {
+      started = true;
+      try {
+        // The time in the queue does not count against the first entry.
+        var queued = timer;
+        timer = scheduler.repeat(idleTimeout, this::check);
+        queued.cancel();
+        watch = watches.open(bucket, options, new Collector(sink, seen, new AtomicInteger(), done));
+      } catch (RuntimeException e) {
+        done.completeExceptionally(e);
+      }
+      if (done.isDone()) {
+        end();
+      }
+    }
+
+    private void check() {
+      long now = seen.get();
+      if (!started) {
+        done.completeExceptionally(overloaded(bucket));
+      } else if (checked.getAndSet(now) == now) {
+        done.completeExceptionally(
+            new UnavailableException(
+                "listing bucket '"
+                    + bucket
+                    + "' made no progress for "
+                    + DurationText.display(idleTimeout)
+                    + ": try again"));
+      }
+      if (done.isDone()) {
+        end();
+      }
+    }
+
+    /** Idempotent. */
+    private void end() {
+      Optional.ofNullable(watch).ifPresent(Watch::close);
+      Optional.ofNullable(permit).ifPresent(FairLimiter.Permit::release);
+      open.remove(this);
+      timer.cancel();
+    }
   }
 
   private interface Sink {
@@ -193,7 +229,9 @@ public final class ConsumerListing {
     }
   }
 
-  private record Collector(Sink sink, AtomicLong seen, CompletableFuture<Long> done)
+  /** {@code missed} counts the entries that an error has kept from the sink. */
+  private record Collector(
+      Sink sink, AtomicLong seen, AtomicInteger missed, CompletableFuture<Long> done)
       implements WatchListener, StallDetector.ProgressListener {
     @Override
     public void onProgress() {
@@ -204,16 +242,24 @@ public final class ConsumerListing {
     public void onEntry(Entry entry) {
       if (!done.isDone()) {
         seen.incrementAndGet();
+        missed.incrementAndGet();
         sink.accept(entry);
+        missed.decrementAndGet();
         if (sink.endsAt(entry)) {
-          done.complete(entry.revision());
+          onSynced(entry.revision());
         }
       }
     }
 
     @Override
     public void onSynced(long revision) {
-      done.complete(revision);
+      if (missed.get() == 0) {
+        done.complete(revision);
+      } else {
+        done.completeExceptionally(
+            new UnavailableException(
+                "a listing lost entries in this process, which may have run out of memory; try again"));
+      }
     }
 
     @Override

@@ -47,6 +47,11 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
       new AtomicReference<>(CompletableFuture.completedFuture(null));
   private volatile boolean closed;
 
+  /** What writes were waiting for at {@link #awaitedNanos}. Confined to the supervisor. */
+  private CompletableFuture<Void> awaited = CompletableFuture.completedFuture(null);
+
+  private long awaitedNanos;
+
   public WatchManager(
       Transport transport,
       Requester requester,
@@ -134,6 +139,15 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
         heartbeat().plus(options.requestTimeout()).plus(options.longestBackoff()).multipliedBy(3);
     long before = scheduler.clock().nanos() - longest.toNanos();
     running.forEach(watch -> watch.restartIfIdleSince(before));
+    if (!awaited.isDone()) {
+      if (awaitedNanos - before >= 0) {
+        return;
+      }
+      // An error has broken the chain, so the writes in it fail, and later ones must not join it.
+      positioned.set(CompletableFuture.completedFuture(null));
+    }
+    awaitedNanos = scheduler.clock().nanos();
+    awaited = Objects.requireNonNull(positioned.get());
   }
 
   void failed(Error error) {

@@ -69,6 +69,12 @@ enum Fault {
   FULL_ALL,
   /** A node cannot open a file or a connection. */
   NO_DESCRIPTORS,
+  /** A node whose standard error is full becomes the leader. */
+  BLOCKED_LOG_LEADER,
+  /** Such a node follows a new leader. */
+  BLOCKED_LOG_FOLLOWER,
+  /** Clients whose log is blocked have to reconnect. */
+  BLOCKED_LOG_CLIENTS,
   /** A node starts again with its clock an hour ahead, or behind. */
   CLOCK,
   /** One bit of one file of a node that is down is another one. */
@@ -168,6 +174,12 @@ enum Fault {
       case FULL_LEADER -> Exhaustion.fullVolume(cluster, List.of(leader(cluster)), random);
       case FULL_ALL -> Exhaustion.fullVolume(cluster, List.of(1, 2, 3), random);
       case NO_DESCRIPTORS -> Exhaustion.noDescriptors(cluster, any, random);
+      case BLOCKED_LOG_LEADER, BLOCKED_LOG_FOLLOWER -> {
+        int node = follower(leader(cluster));
+        yield LogFaults.blockNode(
+            cluster, node, this == BLOCKED_LOG_LEADER ? node : follower(node));
+      }
+      case BLOCKED_LOG_CLIENTS -> LogFaults.blockClients(cluster.net());
       case FLIP -> DiskFaults.flip(cluster, any, random);
       case TRUNCATE -> DiskFaults.truncate(cluster, any, random);
       case WIPE -> DiskFaults.wipe(cluster, any);

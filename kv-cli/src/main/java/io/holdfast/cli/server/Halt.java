@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * stream is blocked. Everything that it needs is allocated and started beforehand. Thread-safe.
  */
 final class Halt {
-  private static final long TIMEOUT_MILLIS = 1000;
-  private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS / 2);
+  private static final long TIMEOUT_MILLIS = 3000;
+  private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Runtime runtime = Runtime.getRuntime();
   private final FileOutputStream errors = new FileOutputStream(FileDescriptor.err);

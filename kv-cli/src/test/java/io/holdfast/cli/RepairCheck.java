@@ -111,6 +111,7 @@ public final class RepairCheck implements BeforeEachCallback, AfterEachCallback 
               () -> CompletableFuture.completedStage(new ClusterStatus("", 0, 0, List.of(self))),
               () -> CompletableFuture.completedStage(List.of()),
               () -> CompletableFuture.completedStage(List.of()),
+              () -> CompletableFuture.completedStage(List.of()),
               meters,
               access));
       var gauge =

@@ -21,6 +21,7 @@ import io.holdfast.node.internal.CredentialReports;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
 import io.holdfast.node.internal.NodeCertificates;
+import io.holdfast.node.internal.NodeFindings;
 import io.holdfast.node.internal.QuotaManager;
 import io.holdfast.node.internal.RestartCheck;
 import io.holdfast.raft.DurableNode;
@@ -155,9 +156,12 @@ final class NodeAssembly {
             node.cluster().orElse(null),
             member == null ? null : member.options().tls(),
             certificates.peers());
+    var findings =
+        new NodeFindings(settings.name(), store.view(), node.link().orElse(null), scheduler);
+    findings.start();
     var reports =
         new CredentialReports(
-            settings.name(), certificates, store, node.link().orElse(null), restart);
+            settings.name(), certificates, store, node.link().orElse(null), restart, findings);
     NatsServer server =
         settings.serving() ? serve(node, quota, scheduler, poller, reports, registry) : null;
     if (server != null) {
@@ -239,7 +243,8 @@ final class NodeAssembly {
             node.cluster().orElse(null),
             reports::collect,
             () -> health(node),
-            reports::collectRestarts));
+            reports::collectRestarts,
+            reports::collectFindings));
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
@@ -325,6 +330,7 @@ final class NodeAssembly {
         () -> health(node),
         reports::collect,
         reports::collectRestarts,
+        reports::collectFindings,
         registry,
         new HttpAccess(settings.access(), exposure));
   }

@@ -5,6 +5,8 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
+import io.holdfast.console.internal.inspect.Problem;
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.console.internal.inspect.RestartProblems;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,8 +38,8 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
       names = "--check",
       description =
           "Check that any one node can be restarted. Exit with 1 if a node is unreachable, not"
-              + " ready, joining or leaving, cannot reach another or refuses its files, or 3 if"
-              + " there is no leader.")
+              + " ready, joining or leaving, cannot reach another, refuses its files or is in"
+              + " contact with another cluster, or 3 if there is no leader.")
   private boolean check;
 
   @Override
@@ -70,9 +73,10 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     if (!check) {
       return ExitCode.DONE;
     }
+    List<String> others = otherClusters(cluster);
     if (status.leader().isEmpty()) {
       throw new UnavailableException(
-          "the cluster has no leader: start or reconnect a majority of its nodes");
+          joined("the cluster has no leader: start or reconnect a majority of its nodes", others));
     }
     String problems =
         status.nodes().stream()
@@ -82,6 +86,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     if (problems.isEmpty()) {
       problems = restartProblems(status, cluster, err);
     }
+    problems = joined(problems, others);
     if (problems.isEmpty()) {
       return ExitCode.DONE;
     }
@@ -91,6 +96,18 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
             ? Json.line(Map.of("error", error, "exit_code", ExitCode.REFUSED))
             : TerminalText.line("holdfast: " + error));
     return ExitCode.REFUSED;
+  }
+
+  private static List<String> otherClusters(RemoteCluster cluster) throws InterruptedException {
+    var found = new Problems();
+    found.checkFindings(Waiting.on(cluster.findings()));
+    return found.list().stream().map(Problem::summary).toList();
+  }
+
+  private static String joined(String first, List<String> more) {
+    return Stream.concat(Stream.of(first), more.stream())
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
   }
 
   private String restartProblems(ClusterStatus status, RemoteCluster cluster, PrintWriter err)

@@ -110,7 +110,9 @@ public final class StatusCommand implements Callable<Integer> {
     try {
       ClusterStatus status = Waiting.on(cluster.health());
       problems.checkNodes(status);
+      var findings = cluster.findings();
       problems.checkRestarts(status, Waiting.on(cluster.restartReports()));
+      problems.checkFindings(Waiting.on(findings));
       return true;
     } catch (NotFoundException olderStandalone) {
       return true;
@@ -235,7 +237,8 @@ public final class StatusCommand implements Callable<Integer> {
           Json.line(
               Fields.of("problems", listed.stream().map(StatusCommand::fields).toList())
                   .and("omitted", problems.omitted())
-                  .and("unchecked", problems.skipped())));
+                  .and("unchecked", problems.skipped())
+                  .and("notes", problems.notes())));
     } else {
       for (Problem problem : listed) {
         String where = problem.bucket().isEmpty() ? "" : " (bucket " + problem.bucket() + ")";
@@ -254,6 +257,7 @@ public final class StatusCommand implements Callable<Integer> {
                 : "no problems in the parts that were checked");
       }
       problems.skipped().forEach(what -> out.println(TerminalText.line("not checked: " + what)));
+      problems.notes().forEach(note -> out.println(TerminalText.line("note: " + note)));
     }
     out.flush();
   }

@@ -25,9 +25,17 @@ record ProblemsView(HttpExtension.Node node) {
   CompletionStage<Problems> ofCluster(CompletionStage<ClusterStatus> status) {
     var credentials = node.credentials().get();
     var restarts = node.restarts().get();
-    return status.thenCompose(
-        known ->
-            credentials.thenCombine(restarts, (users, links) -> ofCluster(known, users, links)));
+    var findings = node.findings().get();
+    return status
+        .thenCompose(
+            known ->
+                credentials.thenCombine(restarts, (users, links) -> ofCluster(known, users, links)))
+        .thenCombine(
+            findings,
+            (problems, found) -> {
+              problems.checkFindings(found);
+              return problems;
+            });
   }
 
   private Problems ofCluster(

@@ -6,12 +6,14 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
+import io.holdfast.net.extension.internal.FindingsJson;
 import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.json.MalformedJsonException;
@@ -34,6 +36,7 @@ public final class ClusterService implements RequestService {
   private final Supplier<CompletionStage<List<NodeCredentials>>> credentials;
   private final @Nullable Supplier<CompletionStage<ClusterStatus>> health;
   private final Supplier<CompletionStage<List<RestartReport>>> restarts;
+  private final Supplier<CompletionStage<List<NodeFinding>>> findings;
 
   /** Creates a service that delegates to {@code cluster}. */
   public ClusterService(ClusterControl cluster) {
@@ -64,6 +67,17 @@ public final class ClusterService implements RequestService {
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
       @Nullable Supplier<CompletionStage<ClusterStatus>> health,
       Supplier<CompletionStage<List<RestartReport>>> restarts) {
+    this(cluster, credentials, health, restarts, () -> CompletableFuture.completedStage(List.of()));
+  }
+
+  /** Creates a service that also collects the nodes' {@code findings} on request. */
+  public ClusterService(
+      @Nullable ClusterControl cluster,
+      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
+      @Nullable Supplier<CompletionStage<ClusterStatus>> health,
+      Supplier<CompletionStage<List<RestartReport>>> restarts,
+      Supplier<CompletionStage<List<NodeFinding>>> findings) {
+    this.findings = findings;
     this.restarts = restarts;
     this.health = health;
     this.cluster = cluster;
@@ -91,6 +105,7 @@ public final class ClusterService implements RequestService {
   private boolean appliesToStandalone(ClusterVerb verb, Request request) {
     return asksFor("credentials", verb, request)
         || asksFor(RestartJson.FIELD, verb, request)
+        || asksFor(FindingsJson.FIELD, verb, request)
         || (health != null && asksFor("health", verb, request));
   }
 
@@ -111,6 +126,9 @@ public final class ClusterService implements RequestService {
       }
       if (health != null && asksFor("health", verb, request)) {
         return health.get().thenApply(ClusterReply::of);
+      }
+      if (asksFor(FindingsJson.FIELD, verb, request)) {
+        return findings.get().thenApply(FindingsJson::write);
       }
       if (asksFor(RestartJson.FIELD, verb, request)) {
         return restarts.get().thenApply(RestartJson::write);

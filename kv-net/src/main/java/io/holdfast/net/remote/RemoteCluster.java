@@ -14,6 +14,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.ProgressListener;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
@@ -29,6 +30,7 @@ import io.holdfast.net.extension.StatusReply;
 import io.holdfast.net.extension.Version;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.extension.internal.AdminProtocol;
+import io.holdfast.net.extension.internal.FindingsJson;
 import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
@@ -115,6 +117,17 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
             ClusterVerb.STATUS.subject(), body(fields -> fields.flag(RestartJson.FIELD, true)));
     return make(Call.read("check the nodes' links and files", message))
         .thenApply(RestartJson::read);
+  }
+
+  /** {@return the findings of the nodes that respond and run a release that reports them} */
+  @Internal
+  public CompletableFuture<List<NodeFinding>> findings() {
+    // An earlier standalone server responds only to a flag that it knows.
+    var message =
+        new Outgoing(
+            ClusterVerb.STATUS.subject(),
+            body(fields -> fields.flag(FindingsJson.FIELD, true).flag("credentials", true)));
+    return make(Call.read("collect the nodes' findings", message)).thenApply(FindingsJson::read);
   }
 
   @Override

@@ -5,12 +5,14 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.cluster.RestartReport.Trust;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.extension.ClusterReply;
+import io.holdfast.net.extension.internal.FindingsJson;
 import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.server.NatsServer;
@@ -27,7 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this node's credentials, links and files, and asks the other nodes for theirs.
+ * Reports this node's credentials, links, files and findings, and asks the other nodes for theirs.
  * Thread-safe.
  */
 public final class CredentialReports {
@@ -36,6 +38,9 @@ public final class CredentialReports {
 
   /** Asks for a restart report. A release before 0.6.0 ignores the second byte. */
   private static final byte[] RESTART = {KIND, 1};
+
+  /** Asks for the findings. A release before 0.8.0 replies with its credentials. */
+  private static final byte[] FINDINGS = {KIND, 2};
 
   private static final int TIMEOUT_SECONDS = 1;
 
@@ -47,6 +52,7 @@ public final class CredentialReports {
   private final NodeCertificates certificates;
   private final LocalStore store;
   private final RestartCheck restart;
+  private final NodeFindings findings;
   private final @Nullable ClusterLink link;
   private final String name;
   private volatile @Nullable Serving serving;
@@ -56,7 +62,9 @@ public final class CredentialReports {
       NodeCertificates certificates,
       LocalStore store,
       @Nullable ClusterLink link,
-      RestartCheck restart) {
+      RestartCheck restart,
+      NodeFindings findings) {
+    this.findings = findings;
     this.restart = restart;
     this.name = name;
     this.certificates = certificates;
@@ -80,17 +88,27 @@ public final class CredentialReports {
 
   /** Collects the reports of the nodes that answer, by name. Never fails. */
   public CompletionStage<List<NodeCredentials>> collect() {
-    var all = CompletableFuture.completedFuture(own());
-    for (CompletableFuture<JsonFields> reply : askPeers(new byte[] {KIND}).values()) {
+    return collect(own(), new byte[] {KIND}, ClusterReply::credentials, NodeCredentials::node);
+  }
+
+  private <T> CompletionStage<List<T>> collect(
+      List<T> own, byte[] request, Function<JsonFields, List<T>> read, Function<T, String> node) {
+    var all = CompletableFuture.completedFuture(own);
+    for (CompletableFuture<JsonFields> reply : askPeers(request).values()) {
       all =
           all.thenCombine(
               reply
-                  .thenApply(ClusterReply::credentials)
+                  .thenApply(read)
                   .exceptionally(unreachableOrOlder -> List.of())
                   .completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS),
-              (some, more) -> merge(some, more, NodeCredentials::node));
+              (some, more) -> merge(some, more, node));
     }
     return all;
+  }
+
+  /** Collects the findings of the nodes that answer, by name. Never fails. */
+  public CompletionStage<List<NodeFinding>> collectFindings() {
+    return collect(findings.current(), FINDINGS, FindingsJson::read, NodeFinding::node);
   }
 
   /** Returns the check of this node's links and files. */
@@ -135,6 +153,9 @@ public final class CredentialReports {
   }
 
   private CompletionStage<Bytes> answer(byte[] request) {
+    if (Arrays.equals(request, FINDINGS)) {
+      return CompletableFuture.completedStage(FindingsJson.write(findings.current()));
+    }
     return Arrays.equals(request, RESTART)
         ? restart.report().thenApply(report -> RestartJson.write(List.of(report)))
         : CompletableFuture.completedStage(ClusterReply.ofCredentials(own()));

@@ -3,6 +3,7 @@ package io.holdfast.node.internal;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Page;
@@ -26,6 +27,7 @@ public interface HttpExtension extends AutoCloseable {
    * @param health asks the nodes for their status; a standalone node is a cluster of one
    * @param credentials asks the nodes about their certificates and users
    * @param restarts asks the nodes about their links and files
+   * @param findings asks the nodes for their findings
    */
   record Node(
       String name,
@@ -34,6 +36,7 @@ public interface HttpExtension extends AutoCloseable {
       Supplier<CompletionStage<ClusterStatus>> health,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
       Supplier<CompletionStage<List<RestartReport>>> restarts,
+      Supplier<CompletionStage<List<NodeFinding>>> findings,
       MeterRegistry meters,
       HttpAccess access) {}
 

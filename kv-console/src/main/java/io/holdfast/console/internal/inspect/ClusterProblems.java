@@ -4,6 +4,7 @@ import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,16 @@ final class ClusterProblems {
               check));
     }
     return problems;
+  }
+
+  static Problem ofOtherCluster(NodeFinding finding) {
+    return problem(
+        Kind.OTHER_CLUSTER,
+        finding.node(),
+        "Node %s is in contact with another cluster: %s".formatted(finding.node(), finding.text()),
+        "Both may grant the same lock. Stop the nodes of the cluster that you do not want, keep their"
+            + " directories, and heal them from the other. To compare the clusters, run on each",
+        "holdfast cluster status");
   }
 
   static Problem ofLockDelay(String bucket, Duration left) {

@@ -3,6 +3,7 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,15 @@ import org.jspecify.annotations.Nullable;
  * safe.
  */
 final class JobProblems {
+  private static final Duration MAX_LEAD = Duration.ofMinutes(5);
+
   private JobProblems() {}
 
-  static List<Problem> of(JobReport job) {
-    return Stream.of(ofState(job).map(found -> found.withSince(since(job))), ofSchedule(job))
+  static List<Problem> of(JobReport job, Instant now) {
+    return Stream.of(
+            ofState(job).map(found -> found.withSince(since(job))),
+            ofSchedule(job),
+            ofFutureRun(job, now))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -44,6 +50,19 @@ final class JobProblems {
       }
     }
     return null;
+  }
+
+  /** No tick runs twice, so the job waits until the clock has passed its last one. */
+  private static Optional<Problem> ofFutureRun(JobReport job, Instant now) {
+    Instant last = job.status().runs().stream().findFirst().map(Run::scheduled).orElse(now);
+    if (!last.isAfter(now.plus(MAX_LEAD)) || job.status().paused() || job.isRetired()) {
+      return Optional.empty();
+    }
+    return describe(
+        Kind.JOB_AHEAD,
+        job,
+        "its last run is dated %s, and it does not run again before then".formatted(last),
+        "Correct the clocks, also this machine's. If the date is still ahead, delete its runs with 'job rm --force'");
   }
 
   private static Optional<Problem> ofSchedule(JobReport job) {

@@ -47,6 +47,7 @@ public record Problem(
 
   /** The kinds, most urgent first. Scripts rely on their {@linkplain #id names}. */
   public enum Kind {
+    OTHER_CLUSTER(true),
     NO_LEADER(true),
     NODE_DOWN(true),
     NODE_NOT_READY(true),
@@ -61,6 +62,7 @@ public record Problem(
     PARTITION_STUCK(true),
     JOB_NO_PROCESS(true),
     JOB_OVERDUE(true),
+    JOB_AHEAD(true),
     JOB_OVER_LIMIT(true),
     JOB_FAILING(true),
     SETTING_REJECTED(true),

@@ -10,6 +10,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.internal.LockLayout;
@@ -48,6 +49,7 @@ public final class Problems {
   private final List<Problem> listed = new ArrayList<>();
   private final Map<Problem.Kind, Integer> counts = new EnumMap<>(Problem.Kind.class);
   private final List<String> skipped = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
 
   /** Checks the leader and the nodes. */
   public void checkNodes(ClusterStatus status) {
@@ -58,6 +60,17 @@ public final class Problems {
   public void checkRestarts(ClusterStatus status, List<RestartReport> reports) {
     RestartProblems.of(status, reports).forEach(this::add);
     RestartProblems.unchecked(reports).forEach(this::skip);
+  }
+
+  /** Adds what the nodes have observed themselves. */
+  public void checkFindings(List<NodeFinding> findings) {
+    for (NodeFinding finding : findings) {
+      if (finding.kind().equals(NodeFinding.OTHER_CLUSTER)) {
+        add(ClusterProblems.ofOtherCluster(finding));
+      } else if (finding.kind().equals(NodeFinding.TIME_AHEAD)) {
+        notes.add(finding.text());
+      }
+    }
   }
 
   /** Checks the nodes' certificates and users. */
@@ -94,7 +107,7 @@ public final class Problems {
           List<JobReport> jobs = JobReport.of(name, entries, now);
           PartitionReport.of(name, entries, now)
               .forEach(set -> PartitionProblems.of(set).forEach(this::add));
-          jobs.forEach(job -> JobProblems.of(job).forEach(this::add));
+          jobs.forEach(job -> JobProblems.of(job, now).forEach(this::add));
           new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
         } else if (config != null) {
           ConfigProblems.of(config, buckets).forEach(this::add);
@@ -142,6 +155,11 @@ public final class Problems {
   /** Returns the number of problems that {@link #list} leaves out. */
   public int omitted() {
     return counts.values().stream().mapToInt(Integer::intValue).sum() - listed.size();
+  }
+
+  /** Returns what an operator should know, but cannot repair. */
+  public List<String> notes() {
+    return List.copyOf(notes);
   }
 
   /** Returns what could not be checked. */

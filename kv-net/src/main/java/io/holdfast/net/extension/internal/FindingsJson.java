@@ -1,0 +1,32 @@
+package io.holdfast.net.extension.internal;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.cluster.NodeFinding;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.json.JsonFields;
+import java.util.List;
+
+/** Encodes and decodes the nodes' findings. */
+public final class FindingsJson {
+  /** The flag of the request, and the field of the reply. */
+  public static final String FIELD = "findings";
+
+  private FindingsJson() {}
+
+  public static Bytes write(List<NodeFinding> findings) {
+    return JsonBody.of(body -> body.objects(FIELD, findings, FindingsJson::write));
+  }
+
+  private static void write(JsonBody out, NodeFinding finding) {
+    out.text("node", finding.node()).text("kind", finding.kind()).text("text", finding.text());
+  }
+
+  /** Returns none for the reply of a release before 0.8.0. */
+  public static List<NodeFinding> read(JsonFields fields) {
+    return fields.has(FIELD)
+        ? fields.objects(FIELD).stream()
+            .map(each -> new NodeFinding(each.text("node"), each.text("kind"), each.text("text")))
+            .toList()
+        : List.of();
+  }
+}

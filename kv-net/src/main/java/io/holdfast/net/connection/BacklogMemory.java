@@ -4,7 +4,12 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import io.netty.util.internal.PlatformDependent;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Calculates how much memory outside the heap the backlogs of all clients may use. */
 final class BacklogMemory {
@@ -13,25 +18,43 @@ final class BacklogMemory {
   /** Classes, compiled code, stacks and the collector's tables. */
   private static final long JVM_BYTES = 160 * MIB;
 
-  /** Enough for one backlog of the default {@code max_pending}: a heap need not be resident. */
+  /** Enough for one backlog of the default {@code max_pending}. */
   private static final long MIN_ROOM_BYTES = 96 * MIB;
 
   private static final long MAX_RESERVE_BYTES = 256 * MIB;
 
+  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
+
   private BacklogMemory() {}
 
-  /** Returns the limit for the present size of the heap. */
-  static long limit() {
-    return limit(
-        PlatformDependent.maxDirectMemory(),
-        ProcessLimit.BYTES,
-        Runtime.getRuntime().totalMemory());
+  /** Returns the limit, given that the backlogs now use {@code backlogBytes}. */
+  static long limit(long backlogBytes) {
+    long direct = PlatformDependent.maxDirectMemory();
+    long estimate =
+        limit(direct, ProcessLimit.BYTES, Runtime.getRuntime().totalMemory() + JVM_BYTES);
+    // Much of a heap may never have been touched, as after a large -Xms.
+    return backlogBytes <= estimate
+        ? estimate
+        : Math.max(
+            estimate,
+            limit(direct, ProcessLimit.BYTES, Math.max(0, residentBytes() - backlogBytes)));
+  }
+
+  /**
+   * Returns {@link Long#MAX_VALUE} if unknown. The file is in memory, so reading it cannot block.
+   */
+  private static long residentBytes() {
+    try {
+      Matcher found = RESIDENT.matcher(Files.readString(Path.of("/proc/self/status")));
+      return found.find() ? Long.parseLong(found.group(1)) << 10 : Long.MAX_VALUE;
+    } catch (IOException unavailable) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /** Leaves a reserve for the peer links, the log and the clients that read promptly. */
-  static long limit(long directBytes, long processBytes, long heapBytes) {
-    long room =
-        Math.min(directBytes, Math.max(MIN_ROOM_BYTES, processBytes - heapBytes - JVM_BYTES));
+  static long limit(long directBytes, long processBytes, long otherBytes) {
+    long room = Math.min(directBytes, Math.max(MIN_ROOM_BYTES, processBytes - otherBytes));
     return room - Math.min(room / 4, MAX_RESERVE_BYTES);
   }
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Limits the sum of the clients' backlogs by disconnecting the largest first (guarantee G35). Only
@@ -29,11 +29,12 @@ final class Backlogs {
 
   private record Backlog(Reader reader, long bytes) {}
 
-  private final LongSupplier limit;
+  private final LongUnaryOperator limit;
   private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
   private final AtomicLong growth = new AtomicLong();
 
-  Backlogs(LongSupplier limit) {
+  /** {@code limit} receives the present sum. */
+  Backlogs(LongUnaryOperator limit) {
     this.limit = limit;
   }
 
@@ -56,7 +57,7 @@ final class Backlogs {
     var backlogs = new ArrayList<Backlog>();
     readers.forEach(each -> backlogs.add(new Backlog(each, each.backlogBytes())));
     long sum = backlogs.stream().mapToLong(Backlog::bytes).sum();
-    long max = limit.getAsLong();
+    long max = limit.applyAsLong(sum);
     if (sum <= max) {
       return;
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BacklogsTest {
   private static final long MIB = 1 << 20;
 
-  private final Backlogs backlogs = new Backlogs(() -> 100 * MIB);
+  private final Backlogs backlogs = new Backlogs(sum -> 100 * MIB);
 
   @Test
   void shouldEvictOnlyTheLargestBacklogOnceTheSumExceedsTheLimit() {
@@ -33,14 +33,14 @@ class BacklogsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "512,1024,512,264",
+    "512,1024,672,264",
     "512,1024,64,384",
     "8192,65536,8192,7936",
     "1024,1024,1024,72",
     "32,1024,32,24"
   })
-  void shouldLeaveAReserveOfTheScarcerMemory(long direct, long process, long heap, long limit) {
-    assertEquals(limit * MIB, BacklogMemory.limit(direct * MIB, process * MIB, heap * MIB));
+  void shouldLeaveAReserveOfTheScarcerMemory(long direct, long process, long other, long limit) {
+    assertEquals(limit * MIB, BacklogMemory.limit(direct * MIB, process * MIB, other * MIB));
   }
 
   private final class Slow implements Backlogs.Reader {

@@ -13,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +29,11 @@ final class DirectoryLock implements AutoCloseable {
 
   private static final Log LOG = Log.of(DirectoryLock.class);
 
-  /** By real path, what a holder file would contain had there been space. Guarded by the class. */
-  private static final Map<Path, String> UNWRITTEN = new HashMap<>();
+  /**
+   * The prefix of a system property that replaces a holder file for which there is no space. Unlike
+   * a static field, it is visible to other class loaders.
+   */
+  private static final String UNWRITTEN = "holdfast.holder.";
 
   private final Path holder;
   private final FileChannel channel;
@@ -111,7 +112,7 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   private static String read(Path holder) throws IOException {
-    String unwritten = UNWRITTEN.get(holder);
+    String unwritten = System.getProperty(UNWRITTEN + holder);
     if (unwritten != null) {
       return unwritten;
     }
@@ -125,13 +126,13 @@ final class DirectoryLock implements AutoCloseable {
       while (text.hasRemaining()) {
         channel.write(text);
       }
-      UNWRITTEN.remove(holder);
+      System.clearProperty(UNWRITTEN + holder);
     } catch (IOException e) {
       if (!Shortage.ofSpace(e)) {
         throw e;
       }
       // The lock is held all the same, and a full node still serves reads and deletes.
-      UNWRITTEN.put(holder, self());
+      System.setProperty(UNWRITTEN + holder, self());
       LOG.warn("There is no space to record this process in {}; starting without it", holder);
     }
   }
@@ -165,7 +166,7 @@ final class DirectoryLock implements AutoCloseable {
       if (!channel.isOpen()) {
         return;
       }
-      UNWRITTEN.remove(holder);
+      System.clearProperty(UNWRITTEN + holder);
       try (channel) {
         // In a directory that has taken this one's place, the file names another process.
         if (!place.isReplaced() || read(holder).equals(self())) {
@@ -174,7 +175,7 @@ final class DirectoryLock implements AutoCloseable {
         lock.release();
       } catch (IOException e) {
         if (Shortage.ofSpace(e)) {
-          UNWRITTEN.put(holder, "");
+          System.setProperty(UNWRITTEN + holder, "");
           return;
         }
         LOG.warn("Could not release {}; it will be released when the process exits", holder, e);

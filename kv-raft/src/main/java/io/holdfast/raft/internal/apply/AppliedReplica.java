@@ -370,9 +370,7 @@ public final class AppliedReplica implements Replica {
     writes.pause(cause);
     if (full.compareAndSet(false, true)) {
       logger.warn(
-          "The disk is full; rejecting writes until space is freed, but still serving "
-              + "reads: {}",
-          cause.getMessage());
+          "The disk is full; rejecting writes until space is freed: {}", cause.getMessage());
       listener.diskFull(true);
     }
   }

@@ -22,6 +22,7 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
   private final SpaceWait space;
   private volatile boolean started;
   private volatile boolean blocked;
+  private boolean failed;
 
   public JRaftMetaStorage(VoteFile file, Replica replica, ElectionTimes times) {
     this.times = times;
@@ -98,6 +99,10 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
   }
 
   private boolean write(Vote vote) {
+    if (failed) {
+      // JRaft continues in a term that is not stored, so its vote would get the previous term.
+      return false;
+    }
     try {
       if (started) {
         space.retry(repeated -> store(vote));
@@ -106,6 +111,7 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
       }
       return true;
     } catch (HoldfastException e) {
+      failed = true;
       replica.stopped(e);
       return false;
     }

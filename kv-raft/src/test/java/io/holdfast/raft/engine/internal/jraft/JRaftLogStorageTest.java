@@ -24,6 +24,7 @@ import io.holdfast.raft.storage.LogOptions;
 import io.holdfast.raft.storage.SegmentedLog;
 import io.holdfast.raft.storage.SimulatedDisk;
 import io.holdfast.raft.storage.StorageScope;
+import io.holdfast.raft.storage.VoteFile;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -168,6 +169,25 @@ class JRaftLogStorageTest {
     try (var reopened = open(disk)) {
       assertEquals(100, reopened.firstIndex());
     }
+  }
+
+  @Test
+  @Tag("G13")
+  void shouldNotStoreAVoteAfterItsTermCouldNotBeStored() {
+    var disk = new SimulatedDisk();
+    var file = VoteFile.open(Path.of("/node/vote"), StorageScope.standalone().over(disk));
+    var node =
+        new Unused() {
+          @Override
+          public void stopped(HoldfastException cause) {}
+        };
+    var votes = new JRaftMetaStorage(file, node, new ElectionTimes(Duration.ofSeconds(1)));
+    disk.capacity(0);
+    assertFalse(votes.setTermAndVotedFor(1, PeerId.emptyPeer()));
+    disk.capacity(Long.MAX_VALUE);
+
+    assertFalse(votes.setVotedFor(OTHER));
+    assertEquals(VoteFile.Vote.NONE, file.read());
   }
 
   /** Takes a full disk as it comes. */

@@ -69,11 +69,11 @@ class ShortageSweepTest {
     Path root = files.view(folder);
     DirectoryLock.take(root).close();
     files.fail(Lack.SPACE, 1, Integer.MAX_VALUE);
-    try (var unused = DirectoryLock.take(root)) {
-      assertThrows(DirectoryRefusedException.class, () -> DirectoryLock.take(root.resolve(".")));
-      assertThrows(DirectoryRefusedException.class, () -> DirectoryLock.share(root));
-      assertEquals(1, files.openChannels(), "closing a second channel would release the lock");
-    }
+    var lock = DirectoryLock.take(root);
+    assertThrows(DirectoryRefusedException.class, () -> DirectoryLock.take(root.resolve(".")));
+    assertThrows(DirectoryRefusedException.class, () -> DirectoryLock.share(root));
+    assertEquals(1, files.openChannels(), "closing a second channel would release the lock");
+    lock.close();
     DirectoryLock.take(root).close();
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Runs commands, some of which are killed, and follows what they and the servers print. */
 final class Operator {
-  private static final Duration LONG = Duration.ofSeconds(120);
+  private static final Duration LONG = Duration.ofMinutes(2);
   private static final Pattern TOKEN = Pattern.compile("hfjoin\\S+");
 
   private final List<DrillNode> nodes;

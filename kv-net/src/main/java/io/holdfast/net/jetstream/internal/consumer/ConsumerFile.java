@@ -45,7 +45,8 @@ public final class ConsumerFile {
 
   public ConsumerFile(Path path) {
     this.path = path;
-    this.directory = PinnedPath.of(path.toAbsolutePath().resolve("../..").normalize());
+    // Neither absolute nor normalized: such a path can lead elsewhere than the one that is written.
+    this.directory = PinnedPath.of(path.resolveSibling("").resolveSibling(""));
   }
 
   /** Reads all checkpoints, skipping truncated or corrupt lines. */

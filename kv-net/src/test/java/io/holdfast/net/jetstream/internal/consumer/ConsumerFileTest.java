@@ -57,6 +57,21 @@ class ConsumerFileTest {
   }
 
   @Test
+  void shouldKeepWritingWhileItsOwnPathLeadsToTheSameDirectory() throws Exception {
+    Files.createDirectories(directory.resolve("volume/data"));
+    Path release = Files.createDirectory(directory.resolve("volume/release"));
+    Path unrelated = Files.createDirectory(directory.resolve("data"));
+    Path link = Files.createSymbolicLink(directory.resolve("link"), release);
+    path = link.resolve("../data/server/consumers");
+    file = new ConsumerFile(path);
+
+    Files.delete(unrelated);
+    file.append(List.of(consumer("one", 1).fullRecord()));
+
+    assertEquals(List.of(consumer("one", 1)), read());
+  }
+
+  @Test
   void shouldReadBackTheWrittenState() throws Exception {
     file.append(List.of(consumer("one", 0).fullRecord(), consumer("two", 3).fullRecord()));
     file.append(List.of(consumer("one", 4).progressRecord()));

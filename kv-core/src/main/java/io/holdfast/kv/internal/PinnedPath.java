@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers which file or directory a path leads to. Needs no file descriptor. Immutable. */
 public final class PinnedPath {
+  /** Never counts as replaced. */
+  public static final PinnedPath NONE = new PinnedPath(Path.of(""), null);
+
   private final Path path;
   private final @Nullable Object key;
 

@@ -45,7 +45,8 @@ public final class PinnedDisk extends ForwardingDisk {
   private @Nullable String lostSegment() {
     for (var segment : segments.entrySet()) {
       // The log itself may have deleted it since the iteration began.
-      if (segment.getValue().isReplaced() && segments.containsKey(segment.getKey())) {
+      PinnedPath pin = segment.getValue();
+      if (pin.isReplaced() && pin.equals(segments.get(segment.getKey()))) {
         return ("the log segment %s was deleted or replaced while the node was running: replace a"
                 + " cluster node with 'holdfast cluster heal', and restore a standalone server from a backup")
             .formatted(segment.getKey());
@@ -111,10 +112,12 @@ public final class PinnedDisk extends ForwardingDisk {
   @Override
   public void delete(Path file) throws IOException {
     check();
-    // Twice, because a slow call must not look like a loss, and a reader may open the file
-    // meanwhile.
-    segments.remove(file);
-    super.delete(file);
-    segments.remove(file);
+    // Keeps a reader from pinning the file again, or a slow call would look like a loss.
+    segments.put(file, PinnedPath.NONE);
+    try {
+      super.delete(file);
+    } finally {
+      segments.remove(file);
+    }
   }
 }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.WatchOptions;
 import io.holdfast.net.extension.ErrorCode;
 import io.holdfast.testkit.internal.OneErrorScheduler;
+import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,17 +32,18 @@ class RemoteErrorTest {
 
   private static final class Client {
     final VirtualScheduler time = new VirtualScheduler(1);
-    final OneErrorScheduler scheduler = new OneErrorScheduler(time);
+    final ClientScheduler process = time.client("client");
+    final OneErrorScheduler scheduler = new OneErrorScheduler(process);
     final FakeTransport link = new FakeTransport();
     final List<CompletableFuture<?>> calls = new ArrayList<>();
     final Bucket bucket;
 
-    Client() throws InterruptedException {
+    Client(int maxInFlight) throws InterruptedException {
       link.answerAll(SUCCESS);
       var options =
           RemoteOptions.to("nats://fake:4222")
               .scheduler(scheduler)
-              .maxInFlight(2)
+              .maxInFlight(maxInFlight)
               .breaker(new RemoteOptions.BreakerOptions(2, 50, Duration.ofSeconds(2)))
               .build();
       bucket = RemoteStore.over(link, options).bucket("b");
@@ -61,7 +64,7 @@ class RemoteErrorTest {
 
   private static void failEachStep(Consumer<Client> scenario) throws InterruptedException {
     for (int step = 0; ; step++) {
-      var client = new Client();
+      var client = new Client(2);
       client.scheduler.failAfter(step);
       scenario.accept(client);
       if (!client.scheduler.disarm()) {
@@ -118,6 +121,34 @@ class RemoteErrorTest {
             }
           }
         });
+  }
+
+  @Test
+  void shouldKeepWritesInOrderAfterAPause() throws InterruptedException {
+    for (int steps = 0; steps < 20; steps++) {
+      var client = new Client(10);
+      client.scheduler.failAfter(Integer.MAX_VALUE);
+      client.link.connected = false;
+      var unused =
+          client.bucket.watch(
+              WatchOptions.all().from(new WatchOptions.Start.Updates()), entry -> {});
+      client.call(() -> client.bucket.putAsync("first", Bytes.EMPTY));
+      client.pass(2);
+      client.process.pause();
+      client.pass(120);
+      client.link.connected = true;
+      client.process.resume();
+      for (int i = 0; i < steps; i++) {
+        client.time.step();
+      }
+      client.call(() -> client.bucket.putAsync("second", Bytes.EMPTY));
+      client.pass(1);
+
+      String sent =
+          client.link.sent.stream().map(each -> each.payload().utf8()).toList().toString();
+      int first = sent.indexOf("first");
+      assertTrue(first >= 0 && first < sent.indexOf("second"), steps + ": " + sent);
+    }
   }
 
   @Test

@@ -47,10 +47,10 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
       new AtomicReference<>(CompletableFuture.completedFuture(null));
   private volatile boolean closed;
 
-  /** What writes were waiting for at {@link #awaitedNanos}. Confined to the supervisor. */
+  /** What writes have awaited for {@link #awaitedChecks} checks. Confined to the supervisor. */
   private CompletableFuture<Void> awaited = CompletableFuture.completedFuture(null);
 
-  private long awaitedNanos;
+  private long awaitedChecks;
 
   public WatchManager(
       Transport transport,
@@ -140,13 +140,14 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
     long before = scheduler.clock().nanos() - longest.toNanos();
     running.forEach(watch -> watch.restartIfIdleSince(before));
     if (!awaited.isDone()) {
-      if (awaitedNanos - before >= 0) {
+      // Not by the clock: after a pause the chain is intact, and a later write would overtake it.
+      if (++awaitedChecks <= longest.dividedBy(Supervisor.PERIOD)) {
         return;
       }
       // An error has broken the chain, so the writes in it fail, and later ones must not join it.
       positioned.set(CompletableFuture.completedFuture(null));
     }
-    awaitedNanos = scheduler.clock().nanos();
+    awaitedChecks = 0;
     awaited = Objects.requireNonNull(positioned.get());
   }
 

@@ -13,11 +13,15 @@ import java.time.Duration;
 public final class Repeating implements AutoCloseable {
   private static final Log log = Log.of(Repeating.class);
 
+  private static final Duration MIN_RECOVERY_PERIOD = Duration.ofSeconds(1);
+
   private final String what;
   private final Scheduler scheduler;
   private final Duration interval;
   private final Runnable task;
   private Scheduler.Cancellation pending = () -> {};
+  private Scheduler.Cancellation recovery = () -> {};
+  private boolean unscheduled;
   private boolean closed;
   private long failures;
 
@@ -39,7 +43,25 @@ public final class Repeating implements AutoCloseable {
   /** Schedules the first run one interval from now. Call only once. */
   public synchronized void start() {
     if (!closed) {
+      // Scheduling a run needs memory, so a timer that needs none repeats a failed attempt.
+      Duration period =
+          interval.compareTo(MIN_RECOVERY_PERIOD) > 0 ? interval : MIN_RECOVERY_PERIOD;
+      recovery = scheduler.repeat(period, this::recover);
+      scheduleNext();
+    }
+  }
+
+  private synchronized void scheduleNext() {
+    if (!closed) {
+      unscheduled = true;
       pending = scheduler.schedule(interval, this::run);
+      unscheduled = false;
+    }
+  }
+
+  private synchronized void recover() {
+    if (unscheduled) {
+      scheduleNext();
     }
   }
 
@@ -59,7 +81,7 @@ public final class Repeating implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       failed(e);
     } finally {
-      start();
+      scheduleNext();
     }
   }
 
@@ -84,5 +106,6 @@ public final class Repeating implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     pending.cancel();
+    recovery.cancel();
   }
 }

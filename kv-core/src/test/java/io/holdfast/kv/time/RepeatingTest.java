@@ -1,6 +1,7 @@
 package io.holdfast.kv.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,47 @@ class RepeatingTest {
 
     assertEquals(4, runs);
     assertEquals(2, repeating.failures());
+  }
+
+  @Test
+  void shouldResumeAfterItCouldNotScheduleARun() {
+    var fullHeap =
+        new Scheduler() {
+          boolean full;
+
+          @Override
+          public Clock clock() {
+            return time.clock();
+          }
+
+          @Override
+          public void execute(Runnable task) {
+            time.execute(task);
+          }
+
+          @Override
+          public Cancellation repeat(Duration period, Runnable task) {
+            return time.repeat(period, task);
+          }
+
+          @Override
+          public Cancellation schedule(Duration delay, Runnable task) {
+            if (full) {
+              throw new InternalError("planted");
+            }
+            return time.schedule(delay, task);
+          }
+        };
+    new Repeating("test", fullHeap, SECOND, () -> runs++).start();
+    fullHeap.full = true;
+    assertThrows(InternalError.class, () -> time.advance(SECOND));
+    fullHeap.full = false;
+    time.advance(SECOND.multipliedBy(2));
+    runs = 0;
+
+    time.advance(SECOND.multipliedBy(5));
+
+    assertEquals(5, runs);
   }
 
   @Test

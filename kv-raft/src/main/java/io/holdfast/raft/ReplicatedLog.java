@@ -96,6 +96,9 @@ final class ReplicatedLog implements CommandLog {
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /** Set if an error has kept a stop from being reported. Guarded by this object. */
+  private boolean stopInterrupted;
+
   private ReplicatedLog(LogContext context, AppliedState state) {
     this.context = context;
     var settings = context.settings();
@@ -434,10 +437,12 @@ final class ReplicatedLog implements CommandLog {
     Runnable answers;
     // If two threads fail at once, neither may continue until acknowledgements are blocked.
     synchronized (this) {
-      if (!groupHandle.stop(cause)) {
+      if (!groupHandle.stop(cause) && !stopInterrupted) {
         return;
       }
+      stopInterrupted = true;
       answers = writes.stop(reason);
+      stopInterrupted = false;
     }
     history.close();
     // Run the fatal handler, which may exit the process, before failing the callers.

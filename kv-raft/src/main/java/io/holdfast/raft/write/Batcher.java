@@ -58,6 +58,7 @@ final class Batcher {
   private final SealedBatches sealed;
   private final @Nullable CommitDelay delay;
   private boolean sealing;
+  private volatile boolean stuck;
 
   /** Creates a batcher. {@code hasSpace} is called under the lock to check for disk space. */
   Batcher(
@@ -150,8 +151,18 @@ final class Batcher {
   /** Dispatches batches until the queue is empty or the in-flight limit is reached. */
   private void seal(@Nullable Batch first) {
     for (Batch batch = first; batch != null; batch = nextOrEnd()) {
-      dispatch(batch);
+      try {
+        dispatch(batch);
+      } catch (Error e) {
+        stuck = true;
+        throw e;
+      }
     }
+  }
+
+  /** Returns whether an error has interrupted sealing, after which no batch is dispatched. */
+  boolean isStuck() {
+    return stuck;
   }
 
   /** Dispatches a batch. An exception fails only this batch. */
@@ -172,7 +183,13 @@ final class Batcher {
   }
 
   private @Nullable Batch nextOrEnd() {
-    lock.lock();
+    try {
+      lock.lock();
+    } catch (Error e) {
+      // Waiting for the lock needs memory.
+      stuck = true;
+      throw e;
+    }
     try {
       sealing = false;
       return beginSealing();
@@ -190,12 +207,17 @@ final class Batcher {
       return null;
     }
     sealing = true;
-    Batch batch = open.take(gate.term(), limits.batchCommands(), limits.batchBytes());
-    sealed.add(batch);
-    if (delay != null) {
-      delay.sealed(batch);
+    try {
+      Batch batch = open.take(gate.term(), limits.batchCommands(), limits.batchBytes());
+      sealed.add(batch);
+      if (delay != null) {
+        delay.sealed(batch);
+      }
+      return batch;
+    } catch (Error e) {
+      stuck = true;
+      throw e;
     }
-    return batch;
   }
 
   private void finished(Batch batch) {

@@ -160,6 +160,11 @@ public final class WritePath {
     return batcher.refusal();
   }
 
+  /** Returns whether an error, such as a full heap, has ended all writing. */
+  public boolean isStuck() {
+    return batcher.isStuck();
+  }
+
   /** Returns the number of pending commands. */
   public int waiting() {
     return batcher.waiting();

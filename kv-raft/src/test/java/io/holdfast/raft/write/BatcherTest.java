@@ -21,6 +21,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.raft.SteppedScheduler;
+import io.holdfast.testkit.internal.OneErrorScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +46,29 @@ class BatcherTest {
   @AfterEach
   void close() {
     time.close();
+  }
+
+  @Test
+  void shouldKeepDispatchingAfterAnErrorOrElseBeStuck() {
+    int stuck = 0;
+    for (int step = 0; ; step++) {
+      var clock = new OneErrorScheduler(time);
+      var struck =
+          new Batcher(SMALL, new WaitLimit(clock, Duration.ofSeconds(4)), () -> true, sealed::add);
+      sealed.clear();
+      struck.lead(1);
+      clock.failAfter(step);
+      OneErrorScheduler.contain(() -> struck.submit(put("a")));
+      if (!clock.disarm()) {
+        break;
+      }
+
+      struck.submit(put("b"));
+
+      assertEquals(sealed.isEmpty(), struck.isStuck(), "at step " + step);
+      stuck += struck.isStuck() ? 1 : 0;
+    }
+    assertTrue(stuck > 0);
   }
 
   @Test

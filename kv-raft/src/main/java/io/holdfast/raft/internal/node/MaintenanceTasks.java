@@ -92,10 +92,12 @@ public final class MaintenanceTasks implements AutoCloseable {
 
   private void tick() {
     // A thread that runs out of memory may be unable to report its own failure.
-    if (spec.storage().log().hasDeadThread() || group.get().hasDeadThread()) {
+    boolean died = spec.storage().log().hasDeadThread() || group.get().hasDeadThread();
+    if (died || writes.isStuck()) {
+      String what = died ? "a log thread has died" : "a write was interrupted";
       stop.accept(
           new UnavailableException(
-              "a log thread has died, probably for lack of memory: raise -Xmx, then restart"));
+              what + ", probably for lack of memory: raise -Xmx, then restart"));
       ticks.close();
       return;
     }

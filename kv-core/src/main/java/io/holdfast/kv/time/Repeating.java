@@ -46,6 +46,7 @@ public final class Repeating implements AutoCloseable {
       // Scheduling a run needs memory, so a timer that needs none repeats a failed attempt.
       Duration period =
           interval.compareTo(MIN_RECOVERY_PERIOD) > 0 ? interval : MIN_RECOVERY_PERIOD;
+      recovery.cancel();
       recovery = scheduler.repeat(period, this::recover);
       scheduleNext();
     }

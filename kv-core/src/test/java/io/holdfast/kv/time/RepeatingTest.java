@@ -78,6 +78,18 @@ class RepeatingTest {
   }
 
   @Test
+  void shouldLeaveNoTimerAfterCloseEvenIfStartedTwice() {
+    var repeating = new Repeating("test", time, SECOND, () -> runs++);
+    repeating.start();
+    repeating.start();
+
+    repeating.close();
+    time.advance(SECOND);
+
+    assertEquals(0, time.timers());
+  }
+
+  @Test
   void shouldNotRunOrRestartAfterClose() {
     var repeating = new Repeating("test", time, SECOND, () -> runs++);
     repeating.start();

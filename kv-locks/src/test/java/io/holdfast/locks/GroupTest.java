@@ -105,6 +105,7 @@ class GroupTest {
     world.get(group.joinAsync("web-0.eu é", Bytes.EMPTY));
     observeUpdates();
     world.get(group.joinAsync("web-1", Bytes.EMPTY));
+    world.settle();
     bob.link.cut();
     world.time.advance(TTL.multipliedBy(2));
     bob.link.heal();

@@ -73,11 +73,11 @@ public final class Rollout {
     var conditions = new ArrayList<Condition>(edit.conditions());
     conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));
     var change = new StagedChange(0, audience, values, "");
-    return RemovedMarkers.unsetKeys(bucket, change)
-        .thenCompose(unset -> store(edit, conditions, StagedChanges.encode(change, unset)))
+    return RemovedMarkers.existingKeys(bucket, change)
+        .thenCompose(existing -> store(edit, conditions, StagedChanges.encode(change, existing)))
         .exceptionallyCompose(
             failure -> {
-              // The list of unset keys is optional, and needs more room and rights than the change.
+              // The list of keys is optional, and needs more room and rights than the change.
               Throwable cause = Waiting.causeOf(failure);
               return cause instanceof LimitExceededException
                       || cause instanceof UnauthorisedException

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -83,6 +85,7 @@ class CompactedSettingsTest {
   @Test
   void shouldRestoreACompactedKeyOnlyWhenForced() {
     stage(writer.edit().put("a", 2).put("new", 2));
+    world.get(rollout.updateAudienceAsync(Audience.percent(50)));
     world.delete("a");
     assertEquals(1, compact());
 
@@ -123,13 +126,54 @@ class CompactedSettingsTest {
 
   @Test
   void shouldPromoteANewKeyThatAnEarlierReleaseStaged() {
-    world.delete("a");
     world.put("_staged", "percent=10\nput.new=2\n");
+    world.delete("a");
     assertEquals(1, compact());
 
     world.get(rollout.promoteAsync());
 
     assertEquals("2", value("new"));
+  }
+
+  @Test
+  void shouldPromoteAChangeOfAnEarlierReleaseAfterAnotherKeyExpired() {
+    world.put("_staged", "percent=10\nput.new=2\n");
+    world.get(
+        world.bucket.putAsync(
+            "banner", Bytes.utf8("1"), WriteOptions.DEFAULT.ttl(Duration.ofMinutes(1))));
+    world.time.advance(Duration.ofHours(1));
+    assertEquals("none", value("banner"));
+
+    world.get(rollout.promoteAsync());
+
+    assertEquals("2", value("new"));
+  }
+
+  @Test
+  void shouldKeepTheMarkerOfAKeyThatAnEarlierReleaseStaged() {
+    world.put("_staged", "percent=10\nput.a=2\n");
+    world.delete("a");
+
+    assertEquals(0, compact());
+
+    refusal(InvalidConfigException.class, rollout.promoteAsync());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldUpdateAChangeWhoseListOfKeysNoLongerFits(boolean exists) {
+    String key = "k".repeat(100);
+    if (exists) {
+      world.put(key, "1");
+    }
+    world.get(
+        world.store.updateBucketAsync(
+            BucketConfig.builder(ConfigWorld.BUCKET).maxValueBytes(230).build()));
+    stage(writer.edit().put(key, 2));
+
+    world.get(rollout.updateAudienceAsync(Audience.percent(50)));
+
+    assertEquals(50, world.get(rollout.stagedAsync()).orElseThrow().audience().percent());
   }
 
   @Test
@@ -154,6 +198,7 @@ class CompactedSettingsTest {
         world.store.updateBucketAsync(
             BucketConfig.builder(ConfigWorld.BUCKET).maxValueBytes(128).build()));
     String key = "k".repeat(100);
+    world.put(key, "1");
     stage(writer.edit().put(key, 2));
 
     world.get(rollout.promoteAsync());

@@ -100,7 +100,7 @@ public final class Compaction {
             (staged, failure) -> {
               var keys = new HashSet<>(Set.of(SettingsLayout.STAGED_KEY));
               if (failure == null) {
-                staged.map(SettingsLayout::unsetKeys).ifPresent(keys::addAll);
+                staged.map(SettingsLayout::keysThatNeedMarkers).ifPresent(keys::addAll);
               } else if (!(Waiting.causeOf(failure) instanceof UnauthorisedException)) {
                 throw new CompletionException(Waiting.causeOf(failure));
               }

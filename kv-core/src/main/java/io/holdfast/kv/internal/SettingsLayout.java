@@ -11,23 +11,41 @@ public final class SettingsLayout {
   /** The reserved key that stores the staged change, as properties. */
   public static final String STAGED_KEY = "_staged";
 
+  /** The prefix of the properties that hold the staged values. */
+  public static final String PUT = "put.";
+
   /**
-   * The property that lists, separated by spaces, the staged keys that had no permanent value at
-   * the staging. Only a marker shows that such a key was deleted since.
+   * The property that lists, separated by spaces, staged keys that had a permanent value at the
+   * staging. It is optional: releases before 0.8.0 omit it, also when they update a change.
    */
-  public static final String UNSET = "unset";
+  public static final String EXISTING = "existing";
 
   private SettingsLayout() {}
 
-  /** Returns the {@link #UNSET} keys of a staged change, or none if the entry is something else. */
-  public static List<String> unsetKeys(Entry staged) {
+  /** Returns the {@link #EXISTING} keys of a staged change. */
+  public static List<String> existingKeys(Entry staged) {
+    String keys = fields(staged).getProperty(EXISTING);
+    return keys == null ? List.of() : List.of(keys.split(" ", -1));
+  }
+
+  /** Returns the other keys that a staged change sets. Only a marker shows their deletion. */
+  static List<String> keysThatNeedMarkers(Entry staged) {
+    List<String> existing = existingKeys(staged);
+    return fields(staged).stringPropertyNames().stream()
+        .filter(name -> name.startsWith(PUT))
+        .map(name -> name.substring(PUT.length()))
+        .filter(key -> !existing.contains(key))
+        .toList();
+  }
+
+  /** In a bucket without settings, the key can hold anything. */
+  private static Properties fields(Entry staged) {
     var fields = new Properties();
     try {
       fields.load(new StringReader(staged.value().utf8()));
     } catch (IOException | IllegalArgumentException malformed) {
-      return List.of();
+      fields.clear();
     }
-    String keys = fields.getProperty(UNSET);
-    return keys == null ? List.of() : List.of(keys.split(" ", -1));
+    return fields;
   }
 }

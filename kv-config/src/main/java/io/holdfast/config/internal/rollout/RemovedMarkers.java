@@ -12,26 +12,26 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Detects the deletion of a staged key after a compaction has removed its marker. Such a key looks
- * like one that never existed, so the staged change records which keys had no value.
+ * like one that never existed, so the staged change records which keys had a value.
  */
 public final class RemovedMarkers {
   private RemovedMarkers() {}
 
-  /** Reads the {@link SettingsLayout#UNSET} keys of a change that is about to be staged. */
-  public static CompletionStage<List<String>> unsetKeys(Bucket bucket, StagedChange change) {
+  /** Reads the {@link SettingsLayout#EXISTING} keys of a change that is about to be staged. */
+  public static CompletionStage<List<String>> existingKeys(Bucket bucket, StagedChange change) {
     return bucket
         .statusAsync()
         .thenCompose(
             status ->
                 status.config().ttl().isZero()
-                    ? withoutPermanentValue(bucket, written(change))
-                    : CompletableFuture.completedFuture(written(change)));
+                    ? withPermanentValue(bucket, written(change))
+                    : CompletableFuture.completedFuture(List.of()));
   }
 
   /** Reads one key at a time, to stay within the client's limit on requests. */
-  private static CompletionStage<List<String>> withoutPermanentValue(
+  private static CompletionStage<List<String>> withPermanentValue(
       Bucket bucket, List<String> keys) {
-    var unset = new ArrayList<String>();
+    var existing = new ArrayList<String>();
     CompletionStage<Void> reads = CompletableFuture.completedFuture(null);
     for (String key : keys) {
       reads =
@@ -39,12 +39,12 @@ public final class RemovedMarkers {
               .thenCompose(previous -> bucket.getAsync(key))
               .thenAccept(
                   found -> {
-                    if (found.isEmpty() || found.get().ttl().isFinite()) {
-                      unset.add(key);
+                    if (found.isPresent() && !found.get().ttl().isFinite()) {
+                      existing.add(key);
                     }
                   });
     }
-    return reads.thenApply(done -> unset);
+    return reads.thenApply(done -> existing);
   }
 
   /**
@@ -53,15 +53,14 @@ public final class RemovedMarkers {
    * @param entry the entry of the staged change
    */
   public static CompletionStage<List<String>> find(Bucket bucket, Entry entry, StagedKeys keys) {
-    List<String> unset = SettingsLayout.unsetKeys(entry);
     List<String> missing =
-        written(keys.staged()).stream()
-            .filter(key -> !keys.newest().containsKey(key) && !unset.contains(key))
+        SettingsLayout.existingKeys(entry).stream()
+            .filter(key -> !keys.newest().containsKey(key))
             .toList();
     if (missing.isEmpty()) {
       return CompletableFuture.completedFuture(missing);
     }
-    // Earlier releases record no unset keys, so a missing key alone proves nothing.
+    // A key may also have been deleted just before the staging.
     return bucket
         .statusAsync()
         .thenApply(status -> status.traceFloor() > keys.staged().revision() ? missing : List.of());

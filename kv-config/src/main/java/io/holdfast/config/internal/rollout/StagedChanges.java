@@ -11,6 +11,8 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.LimitExceededException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.SettingsLayout;
 import java.util.List;
@@ -25,7 +27,7 @@ public final class StagedChanges {
   /** The reserved key that stores the staged change. */
   public static final String KEY = SettingsLayout.STAGED_KEY;
 
-  private static final String PUT = "put.";
+  private static final String PUT = SettingsLayout.PUT;
   private static final String DELETE = "delete.";
   private static final String PERCENT = "percent";
   private static final String LABEL = "label.";
@@ -66,8 +68,8 @@ public final class StagedChanges {
     }
   }
 
-  /** Serializes a change for {@link #read}, with its {@link SettingsLayout#UNSET} keys. */
-  public static Bytes encode(StagedChange change, List<String> unset) {
+  /** Serializes a change for {@link #read}, with its {@link SettingsLayout#EXISTING} keys. */
+  public static Bytes encode(StagedChange change, List<String> existing) {
     var fields = new TreeMap<String, String>();
     change
         .values()
@@ -84,8 +86,8 @@ public final class StagedChanges {
     if (!change.withdrawn().isEmpty()) {
       fields.put(WITHDRAWN, change.withdrawn());
     }
-    if (!unset.isEmpty()) {
-      fields.put(SettingsLayout.UNSET, String.join(" ", unset));
+    if (!existing.isEmpty()) {
+      fields.put(SettingsLayout.EXISTING, String.join(" ", existing));
     }
     return Bytes.utf8(PropertiesText.write(fields));
   }
@@ -140,12 +142,17 @@ public final class StagedChanges {
   /** Replaces the staged change if its entry is still {@code before}. */
   public static CompletionStage<StagedChange> update(
       Bucket bucket, Entry before, StagedChange change) {
-    return bucket
-        .updateAsync(
-            KEY,
-            encode(change, SettingsLayout.unsetKeys(before)),
-            before.revision(),
-            WriteOptions.DEFAULT)
+    // An update makes the value longer, and the optional list must not prevent a withdrawal.
+    return replace(bucket, before, encode(change, SettingsLayout.existingKeys(before)))
+        .exceptionallyCompose(
+            failure ->
+                Waiting.causeOf(failure) instanceof LimitExceededException
+                    ? replace(bucket, before, encode(change, List.of()))
+                    : CompletableFuture.failedFuture(failure))
         .thenApply(revision -> change);
+  }
+
+  private static CompletionStage<Long> replace(Bucket bucket, Entry before, Bytes value) {
+    return bucket.updateAsync(KEY, value, before.revision(), WriteOptions.DEFAULT);
   }
 }

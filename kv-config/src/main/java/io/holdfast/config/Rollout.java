@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.internal.rollout.RemovedMarkers;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.kv.AlreadyExistsException;
@@ -9,19 +8,16 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
-import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -73,21 +69,9 @@ public final class Rollout {
     var conditions = new ArrayList<Condition>(edit.conditions());
     conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));
     var change = new StagedChange(0, audience, values, "");
-    return RemovedMarkers.existingKeys(bucket, change)
-        .thenCompose(existing -> store(edit, conditions, StagedChanges.encode(change, existing)))
-        .exceptionallyCompose(
-            failure -> {
-              // The list of keys is optional, and needs more room and rights than the change.
-              Throwable cause = Waiting.causeOf(failure);
-              return cause instanceof LimitExceededException
-                      || cause instanceof UnauthorisedException
-                  ? store(edit, conditions, StagedChanges.encode(change, List.of()))
-                  : CompletableFuture.failedFuture(failure);
-            });
-  }
-
-  private CompletionStage<Long> store(ConfigEdit edit, List<Condition> conditions, Bytes change) {
-    var write = new Transaction(conditions, List.of(Operation.Put.of(StagedChanges.KEY, change)));
+    var write =
+        new Transaction(
+            conditions, List.of(Operation.Put.of(StagedChanges.KEY, StagedChanges.encode(change))));
     return bucket
         .commitAsync(write)
         .thenApply(
@@ -255,19 +239,8 @@ public final class Rollout {
                     "promoting the staged change of bucket '%s' would undo a newer change of %s: drop it, or force the promotion"
                         .formatted(bucket.name(), String.join(", ", keys.changed())));
               }
-              return RemovedMarkers.find(bucket, entry, keys)
-                  .thenAccept(deleted -> refuseToRestore(staged, deleted))
-                  .thenCompose(checked -> commit(entry, staged, keys.unchanged()));
+              return commit(entry, staged, keys.unchanged());
             });
-  }
-
-  private void refuseToRestore(StagedChange staged, List<String> deleted) {
-    if (staged.withdrawn().isEmpty() && !deleted.isEmpty()) {
-      throw new InvalidConfigException(
-          ("promoting the staged change of bucket '%s' may undo a newer deletion of %s, because a"
-                  + " compaction or an expiry has removed the history: drop it, or force the promotion")
-              .formatted(bucket.name(), String.join(", ", deleted)));
-    }
   }
 
   private CompletionStage<Long> commit(

@@ -83,15 +83,15 @@ class CompactedSettingsTest {
   }
 
   @Test
-  void shouldRestoreACompactedKeyOnlyWhenForced() {
+  void shouldUndoADeletionOnlyWhenForced() {
     stage(writer.edit().put("a", 2).put("new", 2));
     world.get(rollout.updateAudienceAsync(Audience.percent(50)));
     world.delete("a");
-    assertEquals(1, compact());
+    assertEquals(0, compact());
 
     String message = refusal(InvalidConfigException.class, rollout.promoteAsync());
 
-    assertTrue(message.contains("deletion of a, because a compaction"), message);
+    assertTrue(message.contains("a newer change of a"), message);
     assertEquals("none", value("a"));
     world.get(rollout.forcePromoteAsync());
     assertEquals("2", value("a"));
@@ -159,21 +159,13 @@ class CompactedSettingsTest {
     refusal(InvalidConfigException.class, rollout.promoteAsync());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldUpdateAChangeWhoseListOfKeysNoLongerFits(boolean exists) {
-    String key = "k".repeat(100);
-    if (exists) {
-      world.put(key, "1");
-    }
-    world.get(
-        world.store.updateBucketAsync(
-            BucketConfig.builder(ConfigWorld.BUCKET).maxValueBytes(230).build()));
-    stage(writer.edit().put(key, 2));
+  @Test
+  void shouldNotOverwriteAWriteThatFollowsAnUnfinishedStaging() {
+    var staging = rollout.stageAsync(writer.edit().put("a", 2), Audience.percent(10));
+    world.put("a", "3");
+    world.get(staging);
 
-    world.get(rollout.updateAudienceAsync(Audience.percent(50)));
-
-    assertEquals(50, world.get(rollout.stagedAsync()).orElseThrow().audience().percent());
+    refusal(InvalidConfigException.class, rollout.promoteAsync());
   }
 
   @Test

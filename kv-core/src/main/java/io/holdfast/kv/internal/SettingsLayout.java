@@ -14,27 +14,14 @@ public final class SettingsLayout {
   /** The prefix of the properties that hold the staged values. */
   public static final String PUT = "put.";
 
-  /**
-   * The property that lists, separated by spaces, staged keys that had a permanent value at the
-   * staging. It is optional: releases before 0.8.0 omit it, also when they update a change.
-   */
-  public static final String EXISTING = "existing";
-
   private SettingsLayout() {}
 
-  /** Returns the {@link #EXISTING} keys of a staged change. */
-  public static List<String> existingKeys(Entry staged) {
-    String keys = fields(staged).getProperty(EXISTING);
-    return keys == null ? List.of() : List.of(keys.split(" ", -1));
-  }
-
-  /** Returns the other keys that a staged change sets. Only a marker shows their deletion. */
+  /** Returns the keys that a staged change sets. Only a marker shows their deletion. */
   static List<String> keysThatNeedMarkers(Entry staged) {
-    List<String> existing = existingKeys(staged);
+
     return fields(staged).stringPropertyNames().stream()
         .filter(name -> name.startsWith(PUT))
         .map(name -> name.substring(PUT.length()))
-        .filter(key -> !existing.contains(key))
         .toList();
   }
 

@@ -11,11 +11,8 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.LimitExceededException;
-import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.SettingsLayout;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -68,8 +65,8 @@ public final class StagedChanges {
     }
   }
 
-  /** Serializes a change for {@link #read}, with its {@link SettingsLayout#EXISTING} keys. */
-  public static Bytes encode(StagedChange change, List<String> existing) {
+  /** Serializes a change for {@link #read}. */
+  public static Bytes encode(StagedChange change) {
     var fields = new TreeMap<String, String>();
     change
         .values()
@@ -85,9 +82,6 @@ public final class StagedChanges {
     }
     if (!change.withdrawn().isEmpty()) {
       fields.put(WITHDRAWN, change.withdrawn());
-    }
-    if (!existing.isEmpty()) {
-      fields.put(SettingsLayout.EXISTING, String.join(" ", existing));
     }
     return Bytes.utf8(PropertiesText.write(fields));
   }
@@ -142,17 +136,8 @@ public final class StagedChanges {
   /** Replaces the staged change if its entry is still {@code before}. */
   public static CompletionStage<StagedChange> update(
       Bucket bucket, Entry before, StagedChange change) {
-    // An update makes the value longer, and the optional list must not prevent a withdrawal.
-    return replace(bucket, before, encode(change, SettingsLayout.existingKeys(before)))
-        .exceptionallyCompose(
-            failure ->
-                Waiting.causeOf(failure) instanceof LimitExceededException
-                    ? replace(bucket, before, encode(change, List.of()))
-                    : CompletableFuture.failedFuture(failure))
+    return bucket
+        .updateAsync(KEY, encode(change), before.revision(), WriteOptions.DEFAULT)
         .thenApply(revision -> change);
-  }
-
-  private static CompletionStage<Long> replace(Bucket bucket, Entry before, Bytes value) {
-    return bucket.updateAsync(KEY, value, before.revision(), WriteOptions.DEFAULT);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.util.Utils;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.cluster.ClusterControl;
@@ -14,6 +15,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +72,19 @@ class FollowerShortageTest {
     files.heal();
     openThird();
     awaitThird();
+  }
+
+  /** A former leader in the same JVM can wait for space on the thread of a reply. */
+  @Test
+  void shouldReplicateWhileTheSharedReplyThreadsAreBlocked() throws Exception {
+    var space = new CompletableFuture<Void>();
+    try {
+      Utils.getDefaultAppendEntriesExecutor().forEach(thread -> thread.execute(space::join));
+      write(1);
+      awaitThird();
+    } finally {
+      space.complete(null);
+    }
   }
 
   @Test

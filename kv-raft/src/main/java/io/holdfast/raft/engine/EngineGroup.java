@@ -28,6 +28,7 @@ import io.holdfast.raft.engine.internal.jraft.PreVotes;
 import io.holdfast.raft.engine.internal.jraft.ProposalClosure;
 import io.holdfast.raft.engine.internal.jraft.ReadIndexGuard;
 import io.holdfast.raft.engine.internal.jraft.ReadRounds;
+import io.holdfast.raft.engine.internal.jraft.ReplyThreads;
 import io.holdfast.raft.engine.internal.jraft.SignalGuard;
 import io.holdfast.raft.engine.internal.jraft.SnapshotChunks;
 import io.holdfast.raft.engine.internal.jraft.SoleVoter;
@@ -64,6 +65,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final ReadIndexGuard reads;
   private final ReadRounds rounds;
   private final Voters voters;
+  private final ReplyThreads replies = new ReplyThreads();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private EngineGroup(
@@ -114,6 +116,7 @@ public final class EngineGroup implements ConsensusGroup {
         new EngineGroup(node, self, services, sole, storage, snapshots.chunks(), link, start);
     var machine = new JRaftStateMachine(start, background, elections, group.rounds);
     var options = JRaftOptions.of(settings, services, link, machine);
+    group.replies.useIn(options);
     if (!node.init(options)) {
       group.close();
       throw start.failure(settings);
@@ -279,6 +282,7 @@ public final class EngineGroup implements ConsensusGroup {
     var joiner = DaemonThreads.create("holdfast-raft-close", () -> join(gone));
     joiner.start();
     awaitEnd(joiner);
+    replies.close();
   }
 
   private void join(CompletableFuture<Void> gone) {

@@ -44,6 +44,13 @@ public final class FollowerAppends {
    * current term, whose log has those same entries (Raft paper, section 5.4).
    */
   @Nullable Message handle(AppendEntriesRequest request, Consumer<Message> answer) {
+    if (request.getPrevLogIndex() == 0) {
+      // Index 0 always matches, and JRaft would then take the compacted entries for a conflict.
+      long snapshot = snapshotIndex();
+      if (snapshot > 0 && snapshot < request.getEntriesCount()) {
+        return handle(withoutFirst((int) snapshot, request), answer);
+      }
+    }
     Message reply = append(request, answer);
     // Of all refusals, only a mismatch has the last index.
     if (!(reply instanceof AppendEntriesResponse mismatch)
@@ -52,15 +59,18 @@ public final class FollowerAppends {
         || mismatch.getTerm() != request.getTerm()) {
       return reply;
     }
-    // JRaft could not continue from a snapshot that is downloaded, but not loaded.
-    long snapshot = Math.min(storage.snapshots().latestIndex(), indexes.applied());
-    long covered = snapshot - request.getPrevLogIndex();
+    long covered = snapshotIndex() - request.getPrevLogIndex();
     if (covered <= 0) {
       return reply;
     }
     return covered >= request.getEntriesCount()
         ? mismatch.toBuilder().setSuccess(true).build()
         : append(withoutFirst((int) covered, request), answer);
+  }
+
+  /** JRaft could not continue from a snapshot that is downloaded, but not loaded. */
+  private long snapshotIndex() {
+    return Math.min(storage.snapshots().latestIndex(), indexes.applied());
   }
 
   private static AppendEntriesRequest withoutFirst(int count, AppendEntriesRequest request) {

@@ -103,6 +103,16 @@ class FollowerAppendsTest {
     assertEquals(data(12), ByteString.copyFrom(log.read(12).data()));
   }
 
+  /** A leader steps back this far while a follower of an earlier release refuses its requests. */
+  @Test
+  void shouldAcceptRequestsThatBeginWithTheFirstEntry() throws Exception {
+    assertFalse(isAcknowledged(send(entries(0, 12).setPrevLogTerm(0).setTerm(TERM - 1))));
+    assertTrue(isAcknowledged(send(entries(0, SNAPSHOT).setPrevLogTerm(0))));
+    assertTrue(isAcknowledged(send(entries(0, 12).setPrevLogTerm(0))));
+    assertEquals(12, log.lastIndex());
+    assertEquals(data(11), ByteString.copyFrom(log.read(11).data()));
+  }
+
   @Test
   void shouldRefuseAGapAConflictAndAFormerLeader() throws Exception {
     assertFalse(isAcknowledged(send(entries(11, 12))));

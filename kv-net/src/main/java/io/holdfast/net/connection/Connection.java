@@ -280,13 +280,16 @@ final class Connection implements Receiver, Backlogs.Reader {
     notifyWritable();
   }
 
-  /** Returns 0 until the backlog passes the high-water mark. */
+  /** Returns the memory that the backlog needs, or 0 until it passes the high-water mark. */
   @Override
   public long backlogBytes() {
     long excess = channel.bytesBeforeWritable();
-    return excess == 0 || excess == Long.MAX_VALUE
-        ? 0
-        : excess + channel.config().getWriteBufferLowWaterMark();
+    if (excess == 0 || excess == Long.MAX_VALUE) {
+      return 0;
+    }
+    long bytes = excess + channel.config().getWriteBufferLowWaterMark();
+    // TLS records fill their buffers only in part, and the plain text's buffers stay pooled.
+    return channel.pipeline().get(SslHandler.class) == null ? bytes : bytes + bytes / 2;
   }
 
   @Override

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +33,19 @@ class BacklogsTest {
   void shouldNotCountAClosedConnection() {
     backlogs.remove(new Slow(60));
     assertFalse(new Slow(70).evicted);
+  }
+
+  @Test
+  void shouldCountTheOverheadOfAnEncryptedBacklog() throws Exception {
+    var engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(false);
+    assertEquals(10, backlogOfTenMebibytes(new EmbeddedChannel()) / MIB);
+    assertEquals(15, backlogOfTenMebibytes(new EmbeddedChannel(new SslHandler(engine))) / MIB);
+  }
+
+  private static long backlogOfTenMebibytes(EmbeddedChannel channel) {
+    var unused = channel.pipeline().write(Unpooled.wrappedBuffer(new byte[10 << 20]));
+    return new Connection(1, channel, Long.MAX_VALUE, () -> {}).backlogBytes();
   }
 
   @ParameterizedTest

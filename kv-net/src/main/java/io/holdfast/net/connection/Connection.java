@@ -175,10 +175,7 @@ final class Connection implements Receiver, Backlogs.Reader {
     }
     long before = backlogBytes();
     channel.write(frame, channel.voidPromise());
-    long backlog = backlogBytes();
-    if (backlog > before) {
-      Backlogs.OF_PROCESS.grew(this, backlog - before);
-    }
+    reportGrowth(before);
     if (channel.isActive() && channel.bytesBeforeWritable() > maxPendingBytes) {
       dropSlowClient();
     } else if (!flushScheduled) {
@@ -190,7 +187,17 @@ final class Connection implements Receiver, Backlogs.Reader {
   /** Flushes written frames. Event loop only. */
   void flush() {
     flushScheduled = false;
+    // The encoder holds small frames back until now.
+    long before = backlogBytes();
     channel.flush();
+    reportGrowth(before);
+  }
+
+  private void reportGrowth(long before) {
+    long backlog = backlogBytes();
+    if (backlog > before) {
+      Backlogs.OF_PROCESS.grew(this, backlog - before);
+    }
   }
 
   /** Returns whether the backlog is below the high-water mark or the connection is closed. */
@@ -280,16 +287,13 @@ final class Connection implements Receiver, Backlogs.Reader {
     notifyWritable();
   }
 
-  /** Returns the memory that the backlog needs, or 0 until it passes the high-water mark. */
+  /** Returns 0 until the backlog passes the high-water mark. */
   @Override
   public long backlogBytes() {
     long excess = channel.bytesBeforeWritable();
-    if (excess == 0 || excess == Long.MAX_VALUE) {
-      return 0;
-    }
-    long bytes = excess + channel.config().getWriteBufferLowWaterMark();
-    // TLS records fill their buffers only in part, and the plain text's buffers stay pooled.
-    return channel.pipeline().get(SslHandler.class) == null ? bytes : bytes + bytes / 2;
+    return excess == 0 || excess == Long.MAX_VALUE
+        ? 0
+        : excess + channel.config().getWriteBufferLowWaterMark();
   }
 
   @Override

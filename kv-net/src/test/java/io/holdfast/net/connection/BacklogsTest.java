@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.Unpooled;
+import io.holdfast.net.protocol.FrameEncoder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.ssl.SslHandler;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BacklogsTest {
   private static final long MIB = 1 << 20;
 
-  private final Backlogs backlogs = new Backlogs(sum -> 100 * MIB);
+  private long allocated;
+  private final Backlogs backlogs = new Backlogs(sum -> 100 * MIB, () -> allocated);
 
   @Test
   void shouldEvictOnlyTheLargestBacklogOnceTheSumExceedsTheLimit() {
@@ -30,22 +31,53 @@ class BacklogsTest {
   }
 
   @Test
+  void shouldEvictWhileTheAllocatedMemoryGrowsBeyondTheLimit() {
+    allocated = 100 * MIB;
+    var largest = new Slow(40);
+    assertFalse(largest.evicted);
+    allocated = 101 * MIB;
+    assertFalse(new Slow(20).evicted);
+    assertTrue(largest.evicted);
+    backlogs.remove(largest);
+    assertFalse(new Slow(40).evicted, "this backlog reuses pooled memory");
+  }
+
+  @Test
+  void shouldMeasureAnAllocatedBuffer() {
+    var buffer = ByteBufAllocator.DEFAULT.directBuffer(10 << 20);
+    long measured = BacklogMemory.allocatedBytes();
+    buffer.release();
+    assertTrue(measured >= 10 * MIB, "measured " + measured);
+  }
+
+  @Test
   void shouldNotCountAClosedConnection() {
     backlogs.remove(new Slow(60));
     assertFalse(new Slow(70).evicted);
   }
 
   @Test
-  void shouldCountTheOverheadOfAnEncryptedBacklog() throws Exception {
-    var engine = SSLContext.getDefault().createSSLEngine();
-    engine.setUseClientMode(false);
-    assertEquals(10, backlogOfTenMebibytes(new EmbeddedChannel()) / MIB);
-    assertEquals(15, backlogOfTenMebibytes(new EmbeddedChannel(new SslHandler(engine))) / MIB);
-  }
+  void shouldCountABacklogThatGrowsOnlyAtAFlush() {
+    var channel =
+        new EmbeddedChannel() {
+          private long backlog;
 
-  private static long backlogOfTenMebibytes(EmbeddedChannel channel) {
-    var unused = channel.pipeline().write(Unpooled.wrappedBuffer(new byte[10 << 20]));
-    return new Connection(1, channel, Long.MAX_VALUE, () -> {}).backlogBytes();
+          @Override
+          public Channel flush() {
+            backlog = Long.MAX_VALUE / 2;
+            return this;
+          }
+
+          @Override
+          public long bytesBeforeWritable() {
+            return backlog;
+          }
+        };
+    channel.pipeline().addLast(new FrameEncoder());
+    var connection = new Connection(1, channel, Long.MAX_VALUE, () -> {});
+    connection.flush();
+    connection.markClosed();
+    assertFalse(channel.isOpen());
   }
 
   @ParameterizedTest

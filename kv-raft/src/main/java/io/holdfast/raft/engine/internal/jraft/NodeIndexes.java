@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.function.LongConsumer;
 
@@ -13,6 +15,17 @@ import java.util.function.LongConsumer;
  * Thread-safe.
  */
 record NodeIndexes(BallotBox ballots, FSMCaller machine) {
+  private static final VarHandle COMMITTED = committedField();
+
+  private static VarHandle committedField() {
+    try {
+      return MethodHandles.privateLookupIn(BallotBox.class, MethodHandles.lookup())
+          .findVarHandle(BallotBox.class, "lastCommittedIndex", long.class);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("unsupported version of jraft-core: no commit index", e);
+    }
+  }
+
   static NodeIndexes of(Node node) {
     return new NodeIndexes(
         (BallotBox) field(node, "ballotBox"), (FSMCaller) field(node, "fsmCaller"));
@@ -28,8 +41,12 @@ record NodeIndexes(BallotBox ballots, FSMCaller machine) {
     }
   }
 
+  /**
+   * Bypasses the ballot box's lock, for which an event loop would wait while its holder is
+   * preempted. JRaft sets the index before it applies or acknowledges the entries.
+   */
   long committed() {
-    return ballots.getLastCommittedIndex();
+    return (long) COMMITTED.getVolatile(ballots);
   }
 
   long applied() {

@@ -66,7 +66,10 @@ final class Backlogs {
     long max = limit.applyAsLong(Math.max(sum, memory));
     // Buffers can need twice their content. Freed ones stay pooled, so only growth counts.
     boolean growing = memory > lastAllocated.getAndSet(memory);
-    long allowed = growing && memory > max ? Math.min(max, sum - sum / 4) : max;
+    // Beside small backlogs, the memory belongs to something else, such as an embedding
+    // application.
+    boolean exhausting = growing && memory > max && sum > max / 4;
+    long allowed = exhausting ? Math.min(max, sum - sum / 4) : max;
     if (sum <= allowed) {
       return;
     }

@@ -43,6 +43,12 @@ class BacklogsTest {
   }
 
   @Test
+  void shouldKeepASmallBacklogWhileOtherBuffersUseTheMemory() {
+    allocated = 110 * MIB;
+    assertFalse(new Slow(5).evicted);
+  }
+
+  @Test
   void shouldMeasureAnAllocatedBuffer() {
     var buffer = ByteBufAllocator.DEFAULT.directBuffer(10 << 20);
     long measured = BacklogMemory.allocatedBytes();

@@ -15,7 +15,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 @Outcome(expect = Expect.FORBIDDEN, desc = "the excess was missed, or the smaller is evicted")
 @State
 public class BacklogsStressTest {
-  private final Backlogs backlogs = new Backlogs(sum -> 2 * Backlogs.CHECK_BYTES, () -> 0);
+  private final Backlogs backlogs = new Backlogs(sum -> 2 * Backlogs.CHECK_BYTES);
   private final Slow smaller = new Slow(Backlogs.CHECK_BYTES, new AtomicBoolean());
   private final Slow larger = new Slow(2 * Backlogs.CHECK_BYTES, new AtomicBoolean());
 

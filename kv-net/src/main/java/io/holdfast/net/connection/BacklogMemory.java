@@ -3,8 +3,6 @@ package io.holdfast.net.connection;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -28,13 +26,6 @@ final class BacklogMemory {
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
 
   private BacklogMemory() {}
-
-  /** Returns the direct memory of all buffers, in use or pooled, or 0 if unknown. */
-  static long allocatedBytes() {
-    return ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider pool
-        ? pool.metric().usedDirectMemory()
-        : 0;
-  }
 
   /** Returns the limit, given that the backlogs now use {@code backlogBytes}. */
   static long limit(long backlogBytes) {

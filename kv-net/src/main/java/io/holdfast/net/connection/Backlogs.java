@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -14,8 +13,7 @@ import java.util.function.LongUnaryOperator;
  */
 final class Backlogs {
   /** All servers in a JVM share its memory. */
-  static final Backlogs OF_PROCESS =
-      new Backlogs(BacklogMemory::limit, BacklogMemory::allocatedBytes);
+  static final Backlogs OF_PROCESS = new Backlogs(BacklogMemory::limit);
 
   /** The growth between two checks, each of which visits all backlogs. */
   static final long CHECK_BYTES = 1 << 20;
@@ -32,15 +30,12 @@ final class Backlogs {
   private record Backlog(Reader reader, long bytes) {}
 
   private final LongUnaryOperator limit;
-  private final LongSupplier allocated;
   private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
   private final AtomicLong growth = new AtomicLong();
-  private final AtomicLong lastAllocated = new AtomicLong();
 
-  /** {@code limit} receives the memory in use. {@code allocated} is that of all buffers. */
-  Backlogs(LongUnaryOperator limit, LongSupplier allocated) {
+  /** {@code limit} receives the present sum. */
+  Backlogs(LongUnaryOperator limit) {
     this.limit = limit;
-    this.allocated = allocated;
   }
 
   /** Records that a backlog above the high-water mark has grown. */
@@ -62,19 +57,12 @@ final class Backlogs {
     var backlogs = new ArrayList<Backlog>();
     readers.forEach(each -> backlogs.add(new Backlog(each, each.backlogBytes())));
     long sum = backlogs.stream().mapToLong(Backlog::bytes).sum();
-    long memory = allocated.getAsLong();
-    long max = limit.applyAsLong(Math.max(sum, memory));
-    // Buffers can need twice their content. Freed ones stay pooled, so only growth counts.
-    boolean growing = memory > lastAllocated.getAndSet(memory);
-    // Beside small backlogs, the memory belongs to something else, such as an embedding
-    // application.
-    boolean exhausting = growing && memory > max && sum > max / 4;
-    long allowed = exhausting ? Math.min(max, sum - sum / 4) : max;
-    if (sum <= allowed) {
+    long max = limit.applyAsLong(sum);
+    if (sum <= max) {
       return;
     }
     backlogs.sort(Comparator.comparingLong(Backlog::bytes).reversed());
-    for (int i = 0; sum > allowed; i++) {
+    for (int i = 0; sum > max; i++) {
       backlogs.get(i).reader().evict(max);
       sum -= backlogs.get(i).bytes();
     }

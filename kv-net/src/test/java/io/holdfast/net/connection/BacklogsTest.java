@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.protocol.FrameEncoder;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
@@ -18,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BacklogsTest {
   private static final long MIB = 1 << 20;
 
-  private long allocated;
-  private final Backlogs backlogs = new Backlogs(sum -> 100 * MIB, () -> allocated);
+  private final Backlogs backlogs = new Backlogs(sum -> 100 * MIB);
 
   @Test
   void shouldEvictOnlyTheLargestBacklogOnceTheSumExceedsTheLimit() {
@@ -28,32 +26,6 @@ class BacklogsTest {
     assertFalse(new Slow(10).evicted);
     assertFalse(new Slow(10).evicted, "the evicted backlog is about to be freed");
     assertEquals(List.of(false, true, false), readers.stream().map(each -> each.evicted).toList());
-  }
-
-  @Test
-  void shouldEvictWhileTheAllocatedMemoryGrowsBeyondTheLimit() {
-    allocated = 100 * MIB;
-    var largest = new Slow(40);
-    assertFalse(largest.evicted);
-    allocated = 101 * MIB;
-    assertFalse(new Slow(20).evicted);
-    assertTrue(largest.evicted);
-    backlogs.remove(largest);
-    assertFalse(new Slow(40).evicted, "this backlog reuses pooled memory");
-  }
-
-  @Test
-  void shouldKeepASmallBacklogWhileOtherBuffersUseTheMemory() {
-    allocated = 110 * MIB;
-    assertFalse(new Slow(5).evicted);
-  }
-
-  @Test
-  void shouldMeasureAnAllocatedBuffer() {
-    var buffer = ByteBufAllocator.DEFAULT.directBuffer(10 << 20);
-    long measured = BacklogMemory.allocatedBytes();
-    buffer.release();
-    assertTrue(measured >= 10 * MIB, "measured " + measured);
   }
 
   @Test

@@ -23,8 +23,8 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
   private static final int BATCH_BYTES = 64 * 1024;
   private static final int FIRST_BYTES = 2 * 1024;
 
-  /** The largest buffer whose size the allocator does not round up to a power of two. */
-  private static final int PIECE_BYTES = 16 * 1024;
+  /** Smaller buffers come from another pool, and could not reuse the memory of large ones. */
+  private static final int PIECE_BYTES = 32 * 1024;
 
   private static final byte[] CRLF = ascii("\r\n");
   private static final byte[] OK = ascii("+OK\r\n");
@@ -80,17 +80,17 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
       return;
     }
     batch = null;
-    if (!hasBacklog(ctx.channel())) {
+    if (full.readableBytes() <= BATCH_BYTES || !hasBacklog(ctx.channel())) {
       ctx.write(full, ctx.voidPromise());
       return;
     }
-    // Most of a batch can be unused, and only its content counts towards the limits on backlogs.
+    // Buffers are rounded up to a power of two, and only their content counts as backlog.
     try {
       while (full.isReadable()) {
         int left = full.readableBytes();
+        int size = Math.max(PIECE_BYTES, Integer.highestOneBit(left));
         ctx.write(
-            full.readBytes(left > PIECE_BYTES ? Integer.highestOneBit(left) : left),
-            ctx.voidPromise());
+            ctx.alloc().buffer(size).writeBytes(full, Math.min(size, left)), ctx.voidPromise());
       }
     } finally {
       full.release();

@@ -30,25 +30,22 @@ final class BacklogMemory {
   /** Returns the limit, given that the backlogs now use {@code backlogBytes}. */
   static long limit(long backlogBytes) {
     long direct = PlatformDependent.maxDirectMemory();
-    long estimate =
-        limit(direct, ProcessLimit.BYTES, Runtime.getRuntime().totalMemory() + JVM_BYTES);
-    // Much of a heap may never have been touched, as after a large -Xms.
-    return backlogBytes <= estimate
-        ? estimate
-        : Math.max(
-            estimate,
-            limit(direct, ProcessLimit.BYTES, Math.max(0, residentBytes() - backlogBytes)));
+    long min = limit(direct, 0, 0);
+    return backlogBytes <= min ? min : limit(direct, ProcessLimit.BYTES, otherBytes(backlogBytes));
   }
 
   /**
-   * Returns {@link Long#MAX_VALUE} if unknown. The file is in memory, so reading it cannot block.
+   * Returns what the rest of the process uses. The file is in memory, so reading it cannot block.
    */
-  private static long residentBytes() {
+  private static long otherBytes(long backlogBytes) {
+    long estimate = Runtime.getRuntime().totalMemory() + JVM_BYTES;
     try {
       Matcher found = RESIDENT.matcher(Files.readString(Path.of("/proc/self/status")));
-      return found.find() ? Long.parseLong(found.group(1)) << 10 : Long.MAX_VALUE;
+      return found.find()
+          ? Math.max(0, (Long.parseLong(found.group(1)) << 10) - backlogBytes)
+          : estimate;
     } catch (IOException unavailable) {
-      return Long.MAX_VALUE;
+      return estimate;
     }
   }
 

@@ -245,6 +245,9 @@ public final class LineWriter {
       lastSlowNanos = endNanos;
     } else if (endNanos - lastSlowNanos > RECOVERY_NANOS) {
       waitNanos = MAX_WAIT_NANOS;
+    } else {
+      // Pauses of a busy machine can use up the wait, and a healthy output must stay synchronous.
+      waitNanos = Math.max(waitNanos, 2 * SLOW_NANOS);
     }
     if (first == null) {
       last = null;

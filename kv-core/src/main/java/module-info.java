@@ -40,7 +40,8 @@ module io.holdfast.kv {
       io.holdfast.raft,
       io.holdfast.schedule,
       io.holdfast.shedlock,
-      io.holdfast.spring;
+      io.holdfast.spring,
+      io.holdfast.testkit;
   exports io.holdfast.kv.log;
   exports io.holdfast.kv.state;
   exports io.holdfast.kv.store;

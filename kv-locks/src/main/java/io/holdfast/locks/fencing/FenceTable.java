@@ -37,12 +37,13 @@ public final class FenceTable {
 
   /**
    * The statement that creates the table in MySQL and MariaDB. Their text columns ignore case,
-   * accents and trailing spaces, so that different locks would share a row.
+   * accents and trailing spaces, so that different locks would share a row. Engines such as MyISAM
+   * lock no rows.
    */
   public static final String CREATE_MYSQL =
       "CREATE TABLE holdfast_fence ("
           + "resource VARBINARY(800) NOT NULL PRIMARY KEY, "
-          + "fence VARCHAR(39) NOT NULL)";
+          + "fence VARCHAR(39) NOT NULL) ENGINE=InnoDB";
 
   /** The driver sends Unicode, and converting the key to it would lock other rows. */
   private static final String CREATE_SQL_SERVER =

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleting a row discards its token. Mark the row as deleted instead, or use {@link FenceTable}.
  *
- * <p>Tested on PostgreSQL, H2, and MariaDB. Requires {@code SELECT … FOR UPDATE}, or SQL Server's
- * {@code UPDLOCK} hint, and a driver that reports matched rather than changed rows, as the MySQL
- * driver does by default.
+ * <p>Tested on PostgreSQL, H2, MariaDB and MySQL. Requires {@code SELECT … FOR UPDATE}, or SQL
+ * Server's {@code UPDLOCK} hint, and a driver that reports matched rather than changed rows, as the
+ * MySQL driver does by default.
  */
 public final class JdbcFence {
   /** The length of a token's text form. */

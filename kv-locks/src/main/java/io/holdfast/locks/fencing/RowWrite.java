@@ -1,6 +1,7 @@
 package io.holdfast.locks.fencing;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.internal.fence.TransactionReplay;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -82,7 +83,13 @@ final class RowWrite {
                 names.table, String.join(" = ?, ", columns), names.id, names.fence, names.fence);
     var all = new ArrayList<>(parameters);
     all.add(token.toString());
-    return execute(sql, all) > 0;
+    boolean updated = execute(sql, all) > 0;
+    if (updated && TransactionReplay.isEnabled(connection)) {
+      execute(
+          TransactionReplay.failIfNewer(names.table, names.id, names.fence),
+          new ArrayList<>(List.of(row, token.toString())));
+    }
+    return updated;
   }
 
   /**

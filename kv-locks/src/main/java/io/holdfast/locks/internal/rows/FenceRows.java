@@ -7,6 +7,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.locks.internal.fence.TransactionReplay;
 import io.holdfast.locks.internal.hold.HeldLock;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -94,7 +95,10 @@ public record FenceRows(String name, String bucket, boolean isDefault) {
       String product = connection.getMetaData().getDatabaseProductName();
       var update = new SameBucketUpdate(connection, product, this, token, wait);
       // On MySQL, a transaction that has read needs the full check of its snapshot.
-      if (update.isMySql() && !mayHaveRead && update.ofBothRows()) {
+      if (update.isMySql()
+          && !mayHaveRead
+          && !TransactionReplay.isEnabled(connection)
+          && update.ofBothRows()) {
         return;
       }
       boolean stored = !update.isMySql() && update.ofNamedRow();

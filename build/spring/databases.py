@@ -1,18 +1,27 @@
-"""Runs a Maven command on PostgreSQL and on MariaDB at once, with each database's URLs as properties."""
+"""Runs a Maven command on PostgreSQL and on MariaDB at once, with each database's URLs as properties.
+
+If MYSQLD is set, it also runs the command on that MySQL Server.
+"""
 
 import contextlib
+import os
 import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 
 from mariadb import MariaDb
+from mysql import MySql
 from ports import reserve_port
 from postgres import Postgres
 
+databases = [("postgresql", Postgres, "orders", "postgres"), ("mariadb", MariaDb, "root", "test")]
+if os.environ.get("MYSQLD"):
+    databases.append(("mysql", MySql, "root", "test"))
+
 with contextlib.ExitStack() as cleanup:
     runs = {}
-    for name, server, user, database in (("postgresql", Postgres, "orders", "postgres"), ("mariadb", MariaDb, "root", "test")):
+    for name, server, user, database in databases:
         port = reserve_port(cleanup)
         server(cleanup, port)
         properties = [

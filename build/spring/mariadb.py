@@ -20,13 +20,17 @@ class MariaDb:
         # Debian's configuration file sets this character set and its case-insensitive collation.
         flags += ["--character-set-server=utf8mb4", "--skip-grant-tables", "--max-connections=200", "--log-warnings=0"]
         flags += ["--bind-address=127.0.0.1", f"--port={port}", f"--socket={data}/socket", f"--log-error={data}/log"]
-        process = subprocess.Popen([server, *flags], stderr=subprocess.DEVNULL)
-        cleanup.callback(process.wait)
-        cleanup.callback(process.kill)
-        deadline = time.monotonic() + 60
-        while True:
-            with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", port)) == 0:
-                    return
-            assert process.poll() is None and time.monotonic() < deadline, "MariaDB did not start"
-            time.sleep(0.1)
+        serve(cleanup, [server, *flags], port)
+
+
+def serve(cleanup, command, port):
+    process = subprocess.Popen(command, stderr=subprocess.DEVNULL)
+    cleanup.callback(process.wait)
+    cleanup.callback(process.kill)
+    deadline = time.monotonic() + 60
+    while True:
+        with socket.socket() as probe:
+            if probe.connect_ex(("127.0.0.1", port)) == 0:
+                return
+        assert process.poll() is None and time.monotonic() < deadline, f"{command[0]} did not start"
+        time.sleep(0.1)

@@ -44,7 +44,10 @@ final class Bank {
   static final String JDBC_URL =
       System.getProperty("holdfast.jdbc", "jdbc:h2:mem:matrix;DB_CLOSE_DELAY=-1;USER=sa");
   static final boolean H2 = JDBC_URL.startsWith("jdbc:h2");
-  static final boolean MARIADB = JDBC_URL.startsWith("jdbc:mariadb");
+  static final boolean MYSQL_SERVER = JDBC_URL.startsWith("jdbc:mysql");
+
+  /** MySQL Server or MariaDB. */
+  static final boolean MYSQL = MYSQL_SERVER || JDBC_URL.startsWith("jdbc:mariadb");
 
   static final ConfigurableApplicationContext CONTEXT =
       Applications.start(Beans.class, Applications.MEMORY);
@@ -116,7 +119,7 @@ final class Bank {
           statement.execute(
               ("CREATE TABLE %s (id VARCHAR(99) PRIMARY KEY, points INT, stamps INT, wallet VARCHAR(99),"
                       + " secret VARCHAR(99), profile %s, account VARCHAR(99), version INT)")
-                  .formatted(customers, H2 || MARIADB ? "JSON" : "JSONB"));
+                  .formatted(customers, H2 || MYSQL ? "JSON" : "JSONB"));
         }
         for (String table : Basket.TABLES) {
           statement.execute("DROP TABLE IF EXISTS " + table.substring(0, table.indexOf(' ')));

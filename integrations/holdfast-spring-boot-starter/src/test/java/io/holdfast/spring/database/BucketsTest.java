@@ -168,7 +168,7 @@ class BucketsTest {
         real.commit();
       }
 
-      assertEquals(Bank.MARIADB ? 3 : 2, statements.get());
+      assertEquals(Bank.MYSQL ? 3 : 2, statements.get());
       writeAsOldInstance("poll", shift(hold.token(), 1));
       assertThrows(
           StaleTokenException.class,
@@ -179,8 +179,10 @@ class BucketsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "id BIGINT AUTO_INCREMENT PRIMARY KEY, "})
   void shouldFenceSideBySideInATableWhoseResourceIsOnlyUnique(String id) throws Exception {
-    assumeTrue(Bank.MARIADB);
-    Bank.SQL.execute("CREATE OR REPLACE DATABASE other_fence");
+    assumeTrue(Bank.MYSQL);
+    assumeTrue(id.isEmpty() || !Bank.MYSQL_SERVER, "MySqlTableTest checks the warning");
+    Bank.SQL.execute("DROP DATABASE IF EXISTS other_fence");
+    Bank.SQL.execute("CREATE DATABASE other_fence");
     try (var first = DriverManager.getConnection(Bank.JDBC_URL);
         var second = DriverManager.getConnection(Bank.JDBC_URL)) {
       Bank.SQL.execute(
@@ -208,7 +210,7 @@ class BucketsTest {
 
   @Test
   void shouldNameTheDriverSettingThatHidesAnUnchangedRow() throws Exception {
-    assumeTrue(Bank.MARIADB);
+    assumeTrue(Bank.MYSQL);
     var settings = new Properties();
     settings.setProperty("useAffectedRows", "true");
     try (var connection = DriverManager.getConnection(Bank.JDBC_URL, settings)) {

@@ -78,7 +78,7 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
 
   /** Without a fence, Holdfast sees neither an old snapshot nor a transaction on another thread. */
   boolean isSupported() {
-    if (!fenced && Bank.MARIADB && surrounding == Surrounding.TRANSACTION_THAT_HAS_READ) {
+    if (!fenced && Bank.MYSQL && surrounding == Surrounding.TRANSACTION_THAT_HAS_READ) {
       return false;
     }
     return fenced

@@ -359,7 +359,7 @@ class FenceTest {
   @Test
   void shouldLeaveTheSettingsOfPooledConnectionsUnchanged() {
     String settings =
-        Bank.MARIADB
+        Bank.MYSQL
             ? "SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)"
             : Bank.H2 ? "SELECT CAST(LOCK_TIMEOUT() AS VARCHAR)" : "SHOW lock_timeout";
     String initial = Bank.SQL.queryForObject(settings, String.class);

@@ -236,7 +236,7 @@ class LostUpdateTest {
   /** A transaction that read before the lock may have an old snapshot. */
   private static boolean mayRefuse(Cell cell, Throwable failure) {
     return cell.surrounding() == Surrounding.TRANSACTION_THAT_HAS_READ
-        && Bank.MARIADB
+        && Bank.MYSQL
         && failure instanceof ConcurrencyFailureException;
   }
 }

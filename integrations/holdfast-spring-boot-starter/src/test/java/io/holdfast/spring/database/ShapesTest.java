@@ -91,7 +91,7 @@ class ShapesTest {
             assertEquals(0, scenario.total(), "the work of a lost lock was committed");
             scenario.losesLock = false;
           }
-          boolean oldSnapshot = Bank.MARIADB && shape.has(OLD_SNAPSHOT);
+          boolean oldSnapshot = Bank.MYSQL && shape.has(OLD_SNAPSHOT);
           // These are the manual's exceptions to the rule.
           int callers =
               shape.has(OLD_ENTITY) || (oldSnapshot && annotation == Annotation.LOCK) ? 1 : CALLERS;

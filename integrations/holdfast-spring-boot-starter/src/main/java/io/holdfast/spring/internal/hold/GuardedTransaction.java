@@ -4,12 +4,14 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.internal.rows.FenceRows;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,14 @@ public final class GuardedTransaction {
 
   private final Set<Grant> grants = new LinkedHashSet<>();
   private final Map<Grant.Key, Grant> kept = new HashMap<>();
-  private final Set<Row> fenced = new HashSet<>();
+  private final Map<Row, TakenFence> fenced = new HashMap<>();
+
+  /** The number of fences before each savepoint. Spring does not report a savepoint's release. */
+  private final Map<Object, Long> savepoints = new WeakHashMap<>();
+
+  private final Set<Runnable> commitChecks = new CopyOnWriteArraySet<>();
+  private long fenceCount;
+  private @Nullable RuntimeException refusal;
   private boolean committing;
   private boolean ended;
 
@@ -68,10 +77,10 @@ public final class GuardedTransaction {
   }
 
   /**
-   * Prepares to fence this transaction. Returns false if a transaction that it has suspended
-   * already locks the fence's row with the same token: that one protects both.
+   * Prepares to fence this transaction. Returns the fences that suspended transactions have taken
+   * with the same token and data source, unless this one has its own.
    */
-  public boolean needsFence(Object database, Grant grant) {
+  public List<TakenFence> prepareFence(Object database, Grant grant) {
     if (grant.key != null && !grant.key.isExclusive()) {
       throw new IllegalStateException(
           "cannot fence '%s': concurrent holders would reject each other; use a mutex or a write lock"
@@ -80,22 +89,46 @@ public final class GuardedTransaction {
     join(grant);
     grant.check();
     var row = new Row(database, grant.rows, grant.token);
-    return owner.list().stream().noneMatch(other -> other != this && other.locks(row));
+    return fenceOf(row).isPresent()
+        ? List.of()
+        : owner.list().stream().flatMap(other -> other.fenceOf(row).stream()).toList();
   }
 
-  private synchronized boolean locks(Row row) {
-    return fenced.contains(row);
+  private synchronized Optional<TakenFence> fenceOf(Row row) {
+    return Optional.ofNullable(fenced.get(row));
   }
 
   /** Records that the fence's row is locked. The wait for it may have outlasted the grant. */
-  public synchronized void fenced(Object database, Grant grant) {
-    fenced.add(new Row(database, grant.rows, grant.token));
+  public synchronized void fenced(Object database, Object connection, Grant grant) {
+    fenced.putIfAbsent(
+        new Row(database, grant.rows, grant.token), new TakenFence(this, connection, ++fenceCount));
     grant.check();
   }
 
-  /** A rollback to a savepoint can unlock rows. */
-  public synchronized void forgetFences() {
+  public synchronized void savepoint(Object savepoint) {
+    if (!fenced.isEmpty()) {
+      savepoints.put(savepoint, fenceCount);
+    }
+  }
+
+  /** A rollback to a savepoint can unlock the rows that were locked after it. */
+  public synchronized void forgetFencesAfter(Object savepoint) {
+    long before = savepoints.getOrDefault(savepoint, 0L);
+    fenced.values().removeIf(fence -> fence.number > before);
+  }
+
+  /**
+   * Records that the database has ended this transaction. A driver that reconnects reports that
+   * only once, and would commit the remaining statements without a fence.
+   */
+  public synchronized void endedByDatabase(RuntimeException failure) {
     fenced.clear();
+    refusal = failure;
+  }
+
+  /** Adds a blocking check to {@link #awaitCommit}, unless it has that check already. */
+  public void checkBeforeCommit(Runnable check) {
+    commitChecks.add(check);
   }
 
   /** Returns a future that completes once every grant is known to be held or not. */
@@ -107,11 +140,15 @@ public final class GuardedTransaction {
   /** Blocks until the last check can be made, and makes it. */
   public void awaitCommit() {
     whenCertain().join();
+    commitChecks.forEach(Runnable::run);
     beginCommit();
   }
 
   /** Makes the last check. From here on, cancelling the work no longer prevents its commit. */
   public synchronized void beginCommit() {
+    if (refusal != null) {
+      throw refusal;
+    }
     // Marking first means that a concurrent loss either sees the mark or fails the check.
     committing = true;
     grants.forEach(grant -> grant.reachedCommit = true);
@@ -120,6 +157,8 @@ public final class GuardedTransaction {
 
   /** Records a commit that was not read-only, so that a later loss does not deny it. */
   public synchronized void committedWrites() {
+    // A callback after the commit can begin a transaction before this one has ended.
+    fenced.clear();
     grants.forEach(grant -> grant.committedWrites = true);
   }
 

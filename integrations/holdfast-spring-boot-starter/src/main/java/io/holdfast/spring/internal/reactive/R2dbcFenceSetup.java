@@ -43,6 +43,12 @@ public final class R2dbcFenceSetup {
           R2dbcTransactionFence.text(client, MySql.SHOW_COLLATION)
               .blockOptional(TIMEOUT)
               .ifPresent(MySql::checkCollation);
+          MySql.checkLocking(
+              query ->
+                  R2dbcTransactionFence.text(client, query)
+                      .timeout(TIMEOUT)
+                      .onErrorComplete()
+                      .blockOptional());
         }
         return;
       } catch (RuntimeException e) {

@@ -9,11 +9,13 @@ import io.holdfast.locks.internal.fence.FenceFailures;
 import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.MySql;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcTimeoutException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.ConcurrencyFailureException;
@@ -21,6 +23,7 @@ import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -52,16 +55,26 @@ record R2dbcTransactionFence(
                     .formatted(grant.name()));
           }
           ConnectionFactory database = databases.get(0);
-          if (!guarded.needsFence(database, grant)) {
-            return Mono.empty();
-          }
+          List<TakenFence> suspended = guarded.prepareFence(database, grant);
+          Object connection =
+              Objects.requireNonNull(ContextTransactions.resources(context).get(database));
           var fence =
               new R2dbcTransactionFence(
                   DatabaseClient.create(database), product, grant, mayHaveRead);
-          return fence
-              .write()
-              .onErrorMap(fence::explain)
-              .then(Mono.fromRunnable(() -> guarded.fenced(database, grant)));
+          Mono<Void> own =
+              fence
+                  .write()
+                  .then(Mono.fromRunnable(() -> guarded.fenced(database, connection, grant)));
+          return Flux.fromIterable(suspended)
+              .map(
+                  taken ->
+                      taken.check(
+                          R2dbcSuspendedFence.class,
+                          first -> new R2dbcSuspendedFence(first, database, grant)))
+              .concatMap(R2dbcSuspendedFence::tryRelyOn)
+              .hasElement(true)
+              .flatMap(relies -> relies ? Mono.empty() : own)
+              .onErrorMap(fence::explain);
         });
   }
 
@@ -82,7 +95,7 @@ record R2dbcTransactionFence(
   }
 
   /** Takes the same steps as {@link FenceRows#admit}. */
-  private Mono<Void> write() {
+  Mono<Void> write() {
     FenceRows rows = grant.rows;
     Mono<Void> named = lock(rows.name()).flatMap(seen -> store(rows.name(), seen));
     Mono<Void> own = lock(rows.own()).flatMap(seen -> store(rows.own(), seen));

@@ -4,6 +4,8 @@ import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.internal.store.SetupException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 
@@ -27,6 +29,7 @@ public final class JdbcFenceSetup {
             collation.next();
             MySql.checkCollation(collation.getString(1));
           }
+          MySql.checkLocking(query -> firstValue(statement, query));
         }
         return;
       } catch (SQLException e) {
@@ -40,5 +43,13 @@ public final class JdbcFenceSetup {
       }
     }
     throw SetupException.noFenceTable(problem, create);
+  }
+
+  private static Optional<String> firstValue(Statement statement, String query) {
+    try (var rows = statement.executeQuery(query)) {
+      return rows.next() ? Optional.ofNullable(rows.getString(1)) : Optional.empty();
+    } catch (SQLException notPermitted) {
+      return Optional.empty();
+    }
   }
 }

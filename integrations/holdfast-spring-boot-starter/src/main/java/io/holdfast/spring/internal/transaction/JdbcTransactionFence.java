@@ -4,6 +4,7 @@ import io.holdfast.locks.internal.fence.FenceFailures;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.TakenFence;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
@@ -38,10 +39,7 @@ public final class JdbcTransactionFence {
       for (GuardedTransaction transaction : ThreadTransaction.joinable()) {
         if (unknown || transaction.connections.contains(connection)) {
           Object database = databases.getOrDefault(connection, connection);
-          if (transaction.needsFence(database, grant)) {
-            write(grant, connection, call == null || !call.runsIn(transaction));
-            transaction.fenced(database, grant);
-          }
+          fence(transaction, database, connection, grant, call);
           return;
         }
       }
@@ -51,9 +49,21 @@ public final class JdbcTransactionFence {
             .formatted(grant.name()));
   }
 
-  private static void write(Grant grant, ConnectionHolder holder, boolean mayHaveRead) {
+  private static void fence(
+      GuardedTransaction transaction,
+      Object database,
+      ConnectionHolder holder,
+      Grant grant,
+      @Nullable Call call) {
     try {
+      for (TakenFence taken : transaction.prepareFence(database, grant)) {
+        if (new JdbcSuspendedFence(taken, holder.getConnection(), grant).tryRelyOn(transaction)) {
+          return;
+        }
+      }
+      boolean mayHaveRead = call == null || !call.runsIn(transaction);
       grant.rows.admit(holder.getConnection(), grant.token, grant.fenceWait(), mayHaveRead);
+      transaction.fenced(database, holder, grant);
     } catch (SQLTimeoutException e) {
       throw new CannotAcquireLockException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {

@@ -143,8 +143,13 @@ public final class ThreadTransaction implements TransactionSynchronization {
   }
 
   @Override
+  public void savepoint(Object savepoint) {
+    guard.savepoint(savepoint);
+  }
+
+  @Override
   public void savepointRollback(Object savepoint) {
-    guard.forgetFences();
+    guard.forgetFencesAfter(savepoint);
   }
 
   @Override

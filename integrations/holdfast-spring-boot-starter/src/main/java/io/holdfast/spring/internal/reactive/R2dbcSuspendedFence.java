@@ -1,0 +1,124 @@
+package io.holdfast.spring.internal.reactive;
+
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.TakenFence;
+import io.holdfast.spring.internal.transaction.SuspendedFence;
+import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
+import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
+import io.r2dbc.spi.ConnectionFactory;
+import io.r2dbc.spi.R2dbcException;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.springframework.r2dbc.connection.ConnectionHolder;
+import org.springframework.r2dbc.connection.SingleConnectionFactory;
+import org.springframework.r2dbc.core.DatabaseClient;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import reactor.core.publisher.Mono;
+
+/** Checks the fence of a suspended R2DBC transaction for those that rely on it. Thread-safe. */
+final class R2dbcSuspendedFence {
+  /** A query waits behind an unread result, whose reader may wait for the current transaction. */
+  private static final Duration ANSWER_WAIT = Duration.ofSeconds(1);
+
+  private final LockSearch search = new LockSearch(UUID.randomUUID());
+  private final GuardedTransaction transaction;
+  private final DatabaseClient suspended;
+  private final DatabaseClient current;
+  private final String product;
+  private final Grant grant;
+
+  /** The latest query, and its result if that came in time. */
+  private CompletableFuture<?> query = CompletableFuture.completedFuture(null);
+
+  private Mono<Location> answer = Mono.empty();
+
+  R2dbcSuspendedFence(TakenFence fence, ConnectionFactory database, Grant grant) {
+    var connection = ((ConnectionHolder) fence.connection).getConnection();
+    this.transaction = fence.transaction;
+    this.suspended =
+        DatabaseClient.create(
+            new SingleConnectionFactory(connection, database.getMetadata(), true));
+    this.current = DatabaseClient.create(database);
+    this.product = database.getMetadata().getName();
+    this.grant = grant;
+  }
+
+  /**
+   * Emits whether the fence protects the pipeline's transaction, whose commit then checks again.
+   */
+  Mono<Boolean> tryRelyOn() {
+    return check(there -> locate(current).flatMap(here -> compare(there, here)))
+        .delayUntil(
+            protects ->
+                protects ? ContextTransactions.register(new CommitCheck(this)) : Mono.empty())
+        .doOnNext(protects -> grant.check());
+  }
+
+  private Mono<Boolean> compare(Location there, Location here) {
+    return SuspendedFence.needsRepeat(product, there, here)
+        ? new R2dbcTransactionFence(suspended, product, grant, false).write().thenReturn(true)
+        : Mono.just(SuspendedFence.mayShareTable(there, here, grant));
+  }
+
+  private Mono<Boolean> check(Function<Location, Mono<Boolean>> ifAlive) {
+    Mono<Boolean> ifSilent =
+        Mono.just(true)
+            .doOnNext(
+                relies ->
+                    SuspendedFence.warnOfUnchecked(
+                        grant, "it is still reading a result or does not answer"));
+    return Mono.defer(this::ask)
+        .map(ifAlive)
+        .onErrorResume(failure -> Mono.just(isLockedDespite(failure)))
+        .defaultIfEmpty(ifSilent)
+        .flatMap(next -> next);
+  }
+
+  /** Sends one query at a time, so that a long result delays only the first transaction. */
+  private synchronized Mono<Location> ask() {
+    if (query.isDone()) {
+      CompletableFuture<Location> sent = locate(suspended).toFuture();
+      query = sent;
+      answer = Mono.fromFuture(sent, true).timeout(ANSWER_WAIT, Mono.empty()).cache();
+    }
+    return answer;
+  }
+
+  private Mono<Boolean> isLockedDespite(Throwable failure) {
+    if (failure.getCause() instanceof R2dbcException cause
+        && SuspendedFence.AFTER_ERROR.equals(cause.getSqlState())) {
+      return suspended
+          .sql(search.label())
+          .then()
+          .onErrorComplete()
+          .then(current.sql(search.query()).fetch().first().hasElement());
+    }
+    transaction.endedByDatabase(SuspendedFence.ended(grant, failure));
+    return Mono.just(false);
+  }
+
+  private Mono<Location> locate(DatabaseClient client) {
+    return client
+        .sql(Location.query(product).orElseThrow())
+        .map(
+            row -> new Location(row.get(0, String.class), String.valueOf(row.get(1, String.class))))
+        .one();
+  }
+
+  /** Spring keeps equal synchronizations only once. */
+  private record CommitCheck(R2dbcSuspendedFence fence) implements TransactionSynchronization {
+    @Override
+    public Mono<Void> beforeCommit(boolean readOnly) {
+      return fence
+          .check(there -> Mono.just(true))
+          .flatMap(
+              alive ->
+                  alive
+                      ? Mono.fromRunnable(fence.grant::check)
+                      : Mono.error(SuspendedFence.lost(fence.grant)));
+    }
+  }
+}

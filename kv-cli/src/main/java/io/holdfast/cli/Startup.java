@@ -6,6 +6,7 @@ import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.net.remote.internal.connection.ClientLibraries;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Keeps libraries from loading what a command does not need, which dominates short commands.
@@ -18,6 +19,8 @@ final class Startup {
 
   /** Must run before the parser or any logger is created. */
   static void prepare(String[] args) {
+    // The logger and other libraries would use local digits and calendars.
+    Locale.setDefault(Locale.Category.FORMAT, Locale.US);
     var properties = System.getProperties();
     properties.putIfAbsent("picocli.disable.closures", "true");
     properties.putIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");

@@ -31,7 +31,7 @@ public record KeyRange(String filter, boolean newestFirst, int limit, long befor
     Names.checkKey(filter.endsWith(".>") ? filter.substring(0, filter.length() - 2) : filter);
     if (limit < 0 || limit > MAX_LIMIT || beforeRevision < 0) {
       throw new InvalidArgumentException(
-          "range '%s' needs a limit from 0 to %d and a revision of 0 or more, got %d and %d"
+          "range '%s' needs a limit from 0 to %s and a revision of 0 or more, got %s and %s"
               .formatted(filter, MAX_LIMIT, limit, beforeRevision));
     }
   }

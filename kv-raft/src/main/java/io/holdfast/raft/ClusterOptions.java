@@ -65,7 +65,7 @@ public record ClusterOptions(
     }
     if (begins && nodes.size() > MAX_FOUNDERS) {
       throw new InvalidArgumentException(
-          ("a new cluster can have at most %d nodes, got %d: add the others once it is "
+          ("a new cluster can have at most %s nodes, got %s: add the others once it is "
                   + "running")
               .formatted(MAX_FOUNDERS, nodes.size()));
     }

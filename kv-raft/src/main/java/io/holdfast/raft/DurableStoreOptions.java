@@ -61,18 +61,18 @@ public record DurableStoreOptions(
   public DurableStoreOptions {
     if (snapshotBytes < 1 || snapshotEntries < 1) {
       throw new InvalidArgumentException(
-          ("invalid snapshot thresholds of %d bytes and %d entries: both must be at least " + "1")
+          ("invalid snapshot thresholds of %s bytes and %s entries: both must be at least " + "1")
               .formatted(snapshotBytes, snapshotEntries));
     }
     if (cluster != null && batches.batchesUnderWay() > 1) {
       throw new InvalidArgumentException(
-          ("batchesUnderWay is %d, but must be 1 in a cluster to preserve write order "
+          ("batchesUnderWay is %s, but must be 1 in a cluster to preserve write order "
                   + "across leader changes")
               .formatted(batches.batchesUnderWay()));
     }
     if (cluster != null && (long) maxCommandBytes + batches.batchBytes() > MAX_CLUSTER_BYTES) {
       throw new InvalidArgumentException(
-          ("maxCommandBytes (%d) plus batchBytes (%d) must not exceed %d bytes in a " + "cluster")
+          ("maxCommandBytes (%s) plus batchBytes (%s) must not exceed %s bytes in a " + "cluster")
               .formatted(maxCommandBytes, batches.batchBytes(), MAX_CLUSTER_BYTES));
     }
     checkPositive("request timeout", requestTimeout);

@@ -30,7 +30,7 @@ public record RecoveryOptions(
     if (tokenFloor != null
         && Math.max(tokenFloor.incarnation(), tokenFloor.revision()) > MAX_FLOOR) {
       throw new InvalidArgumentException(
-          "token floor %s is too high: neither part may exceed %d"
+          "token floor %s is too high: neither part may exceed %s"
               .formatted(tokenFloor, MAX_FLOOR));
     }
     if (lockDelay != null

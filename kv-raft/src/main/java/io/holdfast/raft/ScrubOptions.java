@@ -18,7 +18,7 @@ public record ScrubOptions(Duration period, long bytesPerSecond) {
   public ScrubOptions {
     if (period.compareTo(Duration.ofMillis(1)) < 0 || bytesPerSecond < 4096) {
       throw new InvalidArgumentException(
-          ("invalid scrub period %s or rate of %d bytes per second: expected at least 1 ms"
+          ("invalid scrub period %s or rate of %s bytes per second: expected at least 1 ms"
                   + " and 4096 bytes")
               .formatted(DurationText.display(period), bytesPerSecond));
     }

@@ -24,7 +24,7 @@ public final class ProgressBar implements ProgressListener, AutoCloseable {
       shown = percent;
       int filled = WIDTH * percent / 100;
       out.printf(
-          "\r%s [%s%s] %3d%%", label, "#".repeat(filled), " ".repeat(WIDTH - filled), percent);
+          "\r%s [%s%s] %3s%%", label, "#".repeat(filled), " ".repeat(WIDTH - filled), percent);
       out.flush();
     }
   }

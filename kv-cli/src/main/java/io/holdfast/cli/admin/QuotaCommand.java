@@ -90,7 +90,7 @@ public final class QuotaCommand implements Callable<Integer> {
     }
     return status.quota() == StateUsage.NO_QUOTA || status.quota() > status.maxSafeQuota()
         ? Optional.of(
-            "warning: a node can run out of memory, because the smallest heap of %d MiB is safe for a quota of at most %dm; lower the quota, or restart the nodes with a larger heap"
+            "warning: a node can run out of memory, because the smallest heap of %s MiB is safe for a quota of at most %sm; lower the quota, or restart the nodes with a larger heap"
                 .formatted(status.heap() >> 20, status.maxSafeQuota() >> 20))
         : Optional.empty();
   }
@@ -103,7 +103,7 @@ public final class QuotaCommand implements Callable<Integer> {
   private static String usage(QuotaStatus status) {
     return status.quota() == StateUsage.NO_QUOTA
         ? status.used() + " bytes used, no quota"
-        : "%d of %d bytes used (%d%%), %s quota"
+        : "%s of %s bytes used (%s%%), %s quota"
             .formatted(
                 status.used(),
                 status.quota(),

@@ -89,7 +89,7 @@ abstract class RebuildCommand implements Callable<Integer> {
   }
 
   private String text(RecoveryReport report) {
-    return ("%s now holds %d buckets with %d entries, last written at %s%n"
+    return ("%s now holds %s buckets with %s entries, last written at %s%n"
             + "fencing tokens continue above %s%n"
             + "%s")
         .formatted(

@@ -48,7 +48,7 @@ public final class RecoverCommand extends RebuildCommand {
     PrintWriter err = spec.commandLine().getErr();
     err.print(
         """
-        %s holds %d buckets with %d entries, last written at %s.
+        %s holds %s buckets with %s entries, last written at %s.
           - Later writes, which only other nodes had, will be lost.
           - Its last writes may include some that were never acknowledged.
           - All locks will be released.

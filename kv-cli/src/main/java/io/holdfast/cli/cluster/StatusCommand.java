@@ -53,7 +53,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
       out.println(Json.line(fields(status)));
     } else {
       out.printf(
-          "cluster %s, term %d, membership version %d%n",
+          "cluster %s, term %s, membership version %s%n",
           status.cluster(), status.term(), status.version());
       for (NodeStatus node : status.nodes()) {
         out.println(
@@ -159,7 +159,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
 
   private static String details(NodeStatus node) {
     String clients = node.clients().isEmpty() ? "" : ", clients at " + node.clients();
-    return "applied %d, release %s%s%s%s"
+    return "applied %s, release %s%s%s%s"
         .formatted(
             node.applied(),
             node.release(),

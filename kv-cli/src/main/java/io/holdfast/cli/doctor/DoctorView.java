@@ -50,7 +50,7 @@ final class DoctorView {
                 .vote()
                 .map(
                     vote ->
-                        "term %d, voted for %s"
+                        "term %s, voted for %s"
                             .formatted(
                                 vote.term(),
                                 vote.votedFor().isEmpty() ? "nobody" : vote.votedFor()))
@@ -65,7 +65,7 @@ final class DoctorView {
     lines.add("  snapshots  " + (report.snapshots().isEmpty() ? "none" : ""));
     for (var each : report.snapshots()) {
       lines.add(
-          "    %s: up to record %d of term %d, %d bytes, format %d"
+          "    %s: up to record %s of term %s, %s bytes, format %s"
               .formatted(
                   shortened(report.root(), each.file()),
                   each.lastRecord(),
@@ -82,7 +82,7 @@ final class DoctorView {
         .identity()
         .map(
             identity ->
-                "%s of cluster %s, incarnation %d, %s"
+                "%s of cluster %s, incarnation %s, %s"
                     .formatted(
                         identity.nodeId(),
                         identity.clusterId(),
@@ -92,7 +92,7 @@ final class DoctorView {
   }
 
   private static String segment(Path root, SegmentReport each) {
-    return "%s: %s, %d of %d bytes used, format %d%s"
+    return "%s: %s, %s of %s bytes used, format %s%s"
         .formatted(
             shortened(root, each.file()),
             each.firstRecord() == 0
@@ -107,13 +107,13 @@ final class DoctorView {
   private static String records(long first, long last) {
     return first > last
         ? "empty, next record is " + first
-        : "records %d to %d".formatted(first, last);
+        : "records %s to %s".formatted(first, last);
   }
 
   private static void findings(DirectoryReport report, List<String> lines) {
     for (var each : report.findings()) {
       lines.add(
-          "%s: %s, offset %d: %s"
+          "%s: %s, offset %s: %s"
               .formatted(
                   label(each.severity()),
                   shortened(report.root(), each.file()),

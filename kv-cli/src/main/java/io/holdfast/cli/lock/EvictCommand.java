@@ -92,7 +92,7 @@ final class EvictCommand extends InspectCommand {
     // A mutex sorts first, and wins over other kinds of lock with its name.
     if (targets.size() > 1 && targets.get(0).lock().kind() != LockState.Kind.MUTEX) {
       throw new InvalidArgumentException(
-          "'%s' has %d holders: choose one with --holder TOKEN; 'holdfast lock ls' shows the tokens"
+          "'%s' has %s holders: choose one with --holder TOKEN; 'holdfast lock ls' shows the tokens"
               .formatted(name, targets.size()));
     }
     return targets.get(0);

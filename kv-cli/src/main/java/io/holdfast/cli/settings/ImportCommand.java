@@ -139,7 +139,7 @@ final class ImportCommand extends BucketCommand {
     int count = change.changes().size();
     if (count > Transaction.MAX_OPERATIONS) {
       throw new InvalidArgumentException(
-          "%s changes %d settings, but one import can change at most %d: split the file"
+          "%s changes %s settings, but one import can change at most %s: split the file"
               .formatted(source(), count, Transaction.MAX_OPERATIONS));
     }
     long limit = bucket.status().config().maxValueBytes();
@@ -147,7 +147,7 @@ final class ImportCommand extends BucketCommand {
       int size = Names.utf8Length(each.after().orElse(""));
       if (limit >= 0 && size > limit) {
         throw new LimitExceededException(
-            "%s: '%s' has %d bytes, but the bucket allows %d: shorten it or raise the limit"
+            "%s: '%s' has %s bytes, but the bucket allows %s: shorten it or raise the limit"
                 .formatted(source(), each.key(), size, limit),
             limit,
             size);
@@ -159,7 +159,7 @@ final class ImportCommand extends BucketCommand {
       // The server accepts the request; only the impossible condition kept it from being applied.
     } catch (LimitExceededException e) {
       throw new LimitExceededException(
-          "%s: %d settings are too large for one import: split the file or raise the limit (%s)"
+          "%s: %s settings are too large for one import: split the file or raise the limit (%s)"
               .formatted(source(), count, e.getMessage()),
           e.limit(),
           e.found());

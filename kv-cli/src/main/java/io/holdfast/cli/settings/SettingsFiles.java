@@ -74,7 +74,7 @@ final class SettingsFiles {
       byte[] bytes = in.readNBytes(SettingsText.MAX_BYTES + 1);
       if (bytes.length > SettingsText.MAX_BYTES) {
         throw new InvalidArgumentException(
-            "%s is larger than %d MiB: split it"
+            "%s is larger than %s MiB: split it"
                 .formatted(source(file), SettingsText.MAX_BYTES >> 20));
       }
       return bytes;

@@ -34,7 +34,7 @@ final class SettingsText {
     boolean wide = bytes.length >= 2 && (bytes[0] == 0 || bytes[1] == 0);
     if (malformed || wide) {
       throw new InvalidArgumentException(
-          "%s:%d: the text is not valid %s: save the file as UTF-8"
+          "%s:%s: the text is not valid %s: save the file as UTF-8"
               .formatted(source, wide ? 1 : lineAt(text, text.length()), charset));
     }
     return text;

@@ -28,7 +28,7 @@ public final class UserLocale {
     for (int i = 0; i < args.length; i++) {
       if (args[i].indexOf(REPLACEMENT) >= 0 && !(charset.equals("UTF-8") && typedAsUtf8())) {
         return Optional.of(
-            "argument %d is not valid %s, the encoding of the locale '%s': set LC_ALL to an installed locale with its encoding (see 'locale -a')"
+            "argument %s is not valid %s, the encoding of the locale '%s': set LC_ALL to an installed locale with its encoding (see 'locale -a')"
                 .formatted(i + 1, charset, name()));
       }
     }

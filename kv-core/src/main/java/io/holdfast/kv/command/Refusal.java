@@ -57,7 +57,7 @@ public record Refusal(Code code, String subject, int conditionIndex, long expect
 
   /** Returns the error message for {@link Code#RESTORING}. */
   public String restoringMessage() {
-    return ("cannot write the owned key '%s': the store was restored and waits another %d ms "
+    return ("cannot write the owned key '%s': the store was restored and waits another %s ms "
             + "for earlier lock holders to stop")
         .formatted(subject, expected);
   }

@@ -79,7 +79,7 @@ public final class BucketCopy {
     long kept = target.status().entries();
     if (kept < copied) {
       warnings.add(
-          "the copy holds only %d of the %d entries: the others expired or exceed its history or size limit"
+          "the copy holds only %s of the %s entries: the others expired or exceed its history or size limit"
               .formatted(kept, copied));
     }
     if (source.status().lastRevision() != before) {

@@ -41,7 +41,7 @@ public record ClusterNode(String name, Member member, String host, int port, lon
     }
     if (port < 0 || port > 0xffff || host.isBlank() || host.chars().anyMatch(c -> c <= ' ')) {
       throw new InvalidArgumentException(
-          "node '%s' has the invalid peer address '%s:%d': expected HOST:PORT"
+          "node '%s' has the invalid peer address '%s:%s': expected HOST:PORT"
               .formatted(name, host, port));
     }
   }

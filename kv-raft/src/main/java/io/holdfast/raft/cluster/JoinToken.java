@@ -41,7 +41,7 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
   /** Returns the token as a string of letters, digits, '.', '-' and '_'. */
   public String text() {
     byte[] content =
-        "%s\n%s\n%d\n%d\n%s"
+        "%s\n%s\n%s\n%s\n%s"
             .formatted(cluster, birth, number, roster.version(), roster.text())
             .getBytes(StandardCharsets.UTF_8);
     var all = ByteBuffer.allocate(Integer.BYTES + content.length);

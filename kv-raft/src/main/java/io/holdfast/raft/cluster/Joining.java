@@ -57,7 +57,7 @@ public final class Joining {
       throw new UnavailableException("interrupted while joining the cluster", e);
     }
     throw new UnavailableException(
-        ("could not join the cluster within %d s: %s. Check that it has a leader, and start this node"
+        ("could not join the cluster within %s s: %s. Check that it has a leader, and start this node"
                 + " again. If its nodes have changed or moved since the join token was printed, get a"
                 + " new one with 'holdfast cluster heal %s'")
             .formatted(wait.toSeconds(), last, token.self().name()));

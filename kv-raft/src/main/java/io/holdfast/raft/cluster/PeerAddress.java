@@ -20,7 +20,7 @@ public final class PeerAddress {
     int port = colon < 1 ? 0 : port(text.substring(colon + 1));
     if (port == 0) {
       throw new InvalidArgumentException(
-          "%s has the invalid address '%s', expected HOST:PORT with a port from 1 to %d"
+          "%s has the invalid address '%s', expected HOST:PORT with a port from 1 to %s"
               .formatted(who, text, MAX_PORT));
     }
     return InetSocketAddress.createUnresolved(

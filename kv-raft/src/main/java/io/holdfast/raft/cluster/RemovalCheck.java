@@ -60,13 +60,13 @@ record RemovalCheck(ClusterStatus status, String name) {
     List<NodeStatus> left = staying.stream().filter(node -> !node.name().equals(name)).toList();
     if (left.size() < staying.size() && staying.size() <= 2) {
       throw new InvalidArgumentException(
-          "cannot remove '%s': it is one of the last %d voters; add another node first"
+          "cannot remove '%s': it is one of the last %s voters; add another node first"
               .formatted(name, staying.size()));
     }
     long answering = left.stream().filter(NodeStatus::answers).count();
     if (answering * 2 <= left.size()) {
       throw new UnavailableException(
-          ("removing '%s' would leave %d voters, of which only %d are reachable: no "
+          ("removing '%s' would leave %s voters, of which only %s are reachable: no "
                   + "majority; nothing was changed, restore the other nodes first")
               .formatted(name, left.size(), answering));
     }

@@ -50,7 +50,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     }
     if (one.member().number() == other.member().number()) {
       throw new InvalidArgumentException(
-          "nodes '%s' and '%s' both have number %d"
+          "nodes '%s' and '%s' both have number %s"
               .formatted(one.name(), other.name(), one.member().number()));
     }
   }
@@ -116,7 +116,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     return nodes.stream()
         .map(
             node ->
-                "\n%s %d %d %s %d %x"
+                "\n%s %s %s %s %s %x"
                     .formatted(
                         node.name(),
                         node.member().number(),
@@ -206,7 +206,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     if (known.isEmpty()) {
       // A higher number may belong to a newer list that this node has not seen.
       return peer.number() < nextNumber
-          ? ("node %d was removed from the cluster: to rejoin, run 'holdfast cluster add', and start"
+          ? ("node %s was removed from the cluster: to rejoin, run 'holdfast cluster add', and start"
                   + " it on an empty directory with --join and the new token")
               .formatted(peer.number())
           : null;

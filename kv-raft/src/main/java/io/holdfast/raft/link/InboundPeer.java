@@ -158,7 +158,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
 
   private @Nullable String rejectionReason(LinkFrame.Hello hello) {
     if (hello.version() != FrameFormat.VERSION) {
-      return "the peer uses protocol version %d, this node version %d: upgrade the older one"
+      return "the peer uses protocol version %s, this node version %s: upgrade the older one"
           .formatted(hello.version(), FrameFormat.VERSION);
     }
     String foreign = options.cluster().compareClusters(hello.to(), hello.cluster());

@@ -64,7 +64,7 @@ public final class DataDirectory implements AutoCloseable {
     public Identity {
       if (clusterId.isEmpty() || nodeId.isEmpty() || incarnation < 0) {
         throw new IllegalArgumentException(
-            ("invalid identity with cluster id '%s', node id '%s' and incarnation %d: ids "
+            ("invalid identity with cluster id '%s', node id '%s' and incarnation %s: ids "
                     + "must not be empty and the incarnation must not be negative")
                 .formatted(clusterId, nodeId, incarnation));
       }

@@ -54,7 +54,7 @@ public final class Examination {
       findings.add(
           Finding.refused(
               root,
-              ("contains no Holdfast data, only %d other files and folders, such as %s: "
+              ("contains no Holdfast data, only %s other files and folders, such as %s: "
                           + "specify the")
                       .formatted(foreign.size(), foreign.get(0))
                   + " directory of a node, or an empty one"));

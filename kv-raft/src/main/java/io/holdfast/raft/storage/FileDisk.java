@@ -1,6 +1,9 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.internal.DesktopFiles;
+import io.holdfast.raft.storage.Disk.DiskFile;
+import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.storage.internal.LocalDigits;
 import io.holdfast.raft.storage.internal.Shortage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -60,7 +63,7 @@ final class FileDisk implements Disk {
           .map(Path::getFileName)
           .map(Path::toString)
           .filter(name -> !DesktopFiles.matches(name))
-          .sorted()
+          .sorted(LocalDigits.ORDER)
           .toList();
     }
   }

@@ -31,7 +31,7 @@ public record LogOptions(
   public LogOptions {
     if (segmentBytes < 8 << 10 || segmentBytes > 1 << 30 || segmentBytes % Sector.BYTES != 0) {
       throw new InvalidArgumentException(
-          "segment size is %d bytes, expected a multiple of %d from 8192 to 1073741824"
+          "segment size is %s bytes, expected a multiple of %s from 8192 to 1073741824"
               .formatted(segmentBytes, Sector.BYTES));
     }
     if (markAfterIdle.isNegative()) {

@@ -15,7 +15,7 @@ public record LogRecord(long index, long term, int kind, byte[] data) {
   public LogRecord {
     if (index < 1 || term < 0 || kind < 0 || kind > 255) {
       throw new IllegalArgumentException(
-          "log record with index %d (from 1), term %d (from 0) and kind %d (0 to 255) is out of range"
+          "log record with index %s (from 1), term %s (from 0) and kind %s (0 to 255) is out of range"
               .formatted(index, term, kind));
     }
   }

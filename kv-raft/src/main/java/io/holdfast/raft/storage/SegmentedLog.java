@@ -154,7 +154,7 @@ public final class SegmentedLog implements AutoCloseable {
     for (var each : batch) {
       if (each.index() != expected) {
         throw new IllegalArgumentException(
-            "cannot append record %d to %s, expected %d".formatted(each.index(), folder, expected));
+            "cannot append record %s to %s, expected %s".formatted(each.index(), folder, expected));
       }
       expected++;
     }
@@ -196,7 +196,7 @@ public final class SegmentedLog implements AutoCloseable {
         () -> {
           if (lastKept < index.first() - 1) {
             throw new IllegalArgumentException(
-                "cannot truncate %s after record %d, expected %d or more"
+                "cannot truncate %s after record %s, expected %s or more"
                     .formatted(folder, lastKept, index.first() - 1));
           }
           if (lastKept < index.next() - 1) {
@@ -210,7 +210,7 @@ public final class SegmentedLog implements AutoCloseable {
   public void reset(long nextIndex) {
     if (nextIndex < 1) {
       throw new IllegalArgumentException(
-          "cannot reset %s to record %d, expected 1 or more".formatted(folder, nextIndex));
+          "cannot reset %s to record %s, expected 1 or more".formatted(folder, nextIndex));
     }
     change(() -> resetLocked(nextIndex));
   }

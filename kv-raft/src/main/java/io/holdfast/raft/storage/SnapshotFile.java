@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
+import io.holdfast.raft.storage.internal.LocalDigits;
 import io.holdfast.raft.storage.internal.Shortage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ final class SnapshotFile implements Snapshot {
     try {
       var opened = open(path, scope.disk(), scope.cluster());
       var name = SnapshotFormat.fileName(opened.meta());
-      if (!path.endsWith(name)) {
+      if (!LocalDigits.hasName(path, name)) {
         opened.retire();
         throw new DamagedFileException(path, 20, "snapshot " + name + " has the wrong file name");
       }

@@ -6,6 +6,7 @@ import io.holdfast.raft.storage.Disk.NoSpaceException;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import io.holdfast.raft.storage.internal.FaultLatch;
 import io.holdfast.raft.storage.internal.FileScrub;
+import io.holdfast.raft.storage.internal.LocalDigits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,7 +60,7 @@ public final class SnapshotFolder implements AutoCloseable {
           || lastIncludedTerm < 0
           || opaque.length > SnapshotFormat.MAX_OPAQUE_BYTES) {
         throw new IllegalArgumentException(
-            "snapshot up to record %d of term %d with %d opaque bytes is out of range"
+            "snapshot up to record %s of term %s with %s opaque bytes is out of range"
                 .formatted(lastIncludedIndex, lastIncludedTerm, opaque.length));
       }
     }
@@ -80,6 +81,7 @@ public final class SnapshotFolder implements AutoCloseable {
   /** Loads the latest snapshot. There is no fallback to an older one, which would lose data. */
   private void recover() throws IOException {
     disk.createFolder(folder);
+    LocalDigits.rename(disk, folder, SnapshotFormat::isSnapshot);
     var names = disk.list(folder);
     var newest = names.stream().filter(SnapshotFormat::isSnapshot).reduce((a, b) -> b).orElse(null);
     if (newest != null) {
@@ -132,7 +134,7 @@ public final class SnapshotFolder implements AutoCloseable {
       throw new DamagedFileException(
           folder,
           0,
-          "the log begins with record %d, and the newest snapshot ends with %d, expected at least %d"
+          "the log begins with record %s, and the newest snapshot ends with %s, expected at least %s"
               .formatted(logFirstIndex, covered, logFirstIndex - 1));
     }
   }
@@ -181,7 +183,7 @@ public final class SnapshotFolder implements AutoCloseable {
       if (before != null && before.meta().lastIncludedIndex() > meta.lastIncludedIndex()) {
         disk.delete(draft);
         throw new IllegalArgumentException(
-            "cannot install a snapshot up to record %d at %s: a newer one reaches %d"
+            "cannot install a snapshot up to record %s at %s: a newer one reaches %s"
                 .formatted(meta.lastIncludedIndex(), folder, before.meta().lastIncludedIndex()));
       }
       var path = folder.resolve(SnapshotFormat.fileName(meta));

@@ -4,6 +4,7 @@ import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,7 +24,8 @@ final class SnapshotFormat {
   private SnapshotFormat() {}
 
   static String fileName(Meta meta) {
-    return "%s%020d-%020d".formatted(PREFIX, meta.lastIncludedIndex(), meta.lastIncludedTerm());
+    return String.format(
+        Locale.ROOT, "%s%020d-%020d", PREFIX, meta.lastIncludedIndex(), meta.lastIncludedTerm());
   }
 
   static boolean isSnapshot(String name) {
@@ -62,7 +64,7 @@ final class SnapshotFormat {
     }
     if (header.getInt(8) != VERSION) {
       throw new DirectoryRefusedException(
-          "%s has format version %d, this release reads %d: use a newer release"
+          "%s has format version %s, this release reads %s: use a newer release"
               .formatted(file, header.getInt(8), VERSION));
     }
     if (header.getLong(12) != cluster) {

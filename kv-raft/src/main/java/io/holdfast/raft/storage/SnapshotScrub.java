@@ -56,7 +56,7 @@ final class SnapshotScrub implements FileScrub {
       throw new DamagedFileException(
           snapshot.file(),
           20,
-          "snapshot up to record %d, expected %d"
+          "snapshot up to record %s, expected %s"
               .formatted(opened.meta().lastIncludedIndex(), snapshot.meta().lastIncludedIndex()));
     }
     return opened;

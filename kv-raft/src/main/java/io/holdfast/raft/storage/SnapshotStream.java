@@ -86,7 +86,7 @@ final class SnapshotStream extends InputStream {
     int length = peek(Integer.BYTES).getInt(0);
     if (length < 0 || length > SnapshotFormat.CHUNK_BYTES) {
       throw new DamagedFileException(
-          path, at, "invalid chunk length of %d bytes".formatted(length));
+          path, at, "invalid chunk length of %s bytes".formatted(length));
     }
     if (length == 0) {
       end();
@@ -115,7 +115,7 @@ final class SnapshotStream extends InputStream {
       throw new DamagedFileException(
           path,
           at,
-          "%d bytes of content with checksum %08x in a file of %d bytes, expected %d, %08x and %d"
+          "%s bytes of content with checksum %08x in a file of %s bytes, expected %s, %08x and %s"
               .formatted(contentBytes, expected, size(), length, found, position));
     }
     ended = true;

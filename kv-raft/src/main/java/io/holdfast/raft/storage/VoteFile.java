@@ -124,7 +124,7 @@ public final class VoteFile implements AutoCloseable {
       throw new DamagedFileException(
           folder.resolve(NAME),
           24,
-          ("the vote file has term %d, but stored records have term %d: an older copy of "
+          ("the vote file has term %s, but stored records have term %s: an older copy of "
                   + "the file was restored")
               .formatted(vote.term(), storedTerm));
     }

@@ -48,7 +48,7 @@ final class AdmissionControl {
     boolean tooLarge = commands > 0 && bytes + submission.bytes() > maxBytes;
     if (commands >= maxCommands || tooLarge) {
       return new OverloadedException(
-          ("too many pending writes: %d commands with %d bytes (limits: %d and %d); "
+          ("too many pending writes: %s commands with %s bytes (limits: %s and %s); "
                   + "nothing was written, try again")
               .formatted(commands, bytes, maxCommands, maxBytes),
           maxCommands);

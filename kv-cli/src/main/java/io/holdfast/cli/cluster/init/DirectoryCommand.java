@@ -125,7 +125,7 @@ abstract class DirectoryCommand implements Callable<Integer> {
                     directory));
     for (int i = 0; i < change.next().size(); i++) {
       Step step = change.next().get(i);
-      text.append("%n%d. %s%n".formatted(i + 1, step.text()));
+      text.append("%n%s. %s%n".formatted(i + 1, step.text()));
       step.commands().forEach(command -> text.append("     %s%n".formatted(command)));
     }
     return new Report(request(), text.toString(), Json.line(fields) + System.lineSeparator());

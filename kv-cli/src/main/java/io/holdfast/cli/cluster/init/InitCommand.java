@@ -118,7 +118,7 @@ public final class InitCommand implements Callable<Integer> {
       return;
     }
     out.printf(
-        "Wrote %s. The node certificates expire in %d days; keep it for 'holdfast cluster renew'.%n%n",
+        "Wrote %s. The node certificates expire in %s days; keep it for 'holdfast cluster renew'.%n%n",
         directory, CertificateAuthority.NODE_VALIDITY.toDays());
     out.println(
         namespace == null

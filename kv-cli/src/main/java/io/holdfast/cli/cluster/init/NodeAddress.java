@@ -77,7 +77,7 @@ record NodeAddress(String name, String host, int port) {
 
   private static InvalidArgumentException invalid(String text) {
     return new InvalidArgumentException(
-        "'%s' is not a node's address: write the HOST or HOST:PORT that clients connect to, with a port up to %d and no underscore, which TLS forbids"
+        "'%s' is not a node's address: write the HOST or HOST:PORT that clients connect to, with a port up to %s and no underscore, which TLS forbids"
             .formatted(text, MAX_PORT));
   }
 

@@ -289,7 +289,7 @@ final class LocalCluster implements AutoCloseable {
       }
       if (System.nanoTime() - deadline > 0) {
         throw new UnavailableException(
-            ("%s: started but not ready after %d s; a majority of the nodes must be"
+            ("%s: started but not ready after %s s; a majority of the nodes must be"
                     + " running. Check %s, or increase --wait")
                 .formatted(joined(waiting), timeout.toSeconds(), waiting.get(0).log()));
       }

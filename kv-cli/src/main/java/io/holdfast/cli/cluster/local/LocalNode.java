@@ -121,7 +121,7 @@ final class LocalNode {
     process.get().destroy();
     if (!awaitExit(process.get(), timeout)) {
       throw new LocalFaultException(
-          ("%s (process %d) did not stop within %d s; force it with 'holdfast cluster kill"
+          ("%s (process %s) did not stop within %s s; force it with 'holdfast cluster kill"
                   + " %s', or check %s")
               .formatted(name(), process.get().pid(), timeout.toSeconds(), name(), log()));
     }
@@ -138,7 +138,7 @@ final class LocalNode {
     process.get().destroyForcibly();
     if (!awaitExit(process.get(), timeout)) {
       throw new LocalFaultException(
-          "%s (process %d) is still running after SIGKILL; it may be blocked on disk I/O"
+          "%s (process %s) is still running after SIGKILL; it may be blocked on disk I/O"
               .formatted(name(), process.get().pid()));
     }
     pid.remove();

@@ -21,7 +21,7 @@ record NodePrinter(PrintWriter out, boolean json) {
                   .and("log_file", node.log().toString())));
     } else {
       out.printf(
-          "%s is ready at %s (process %d, HTTP %s, log %s)%n",
+          "%s is ready at %s (process %s, HTTP %s, log %s)%n",
           node.name(), node.ports().url(), process, node.ports().httpUrl(), node.log());
     }
     out.flush();

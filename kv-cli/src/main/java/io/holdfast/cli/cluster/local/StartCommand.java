@@ -96,13 +96,13 @@ public final class StartCommand implements Callable<Integer> {
   private void checkSame(List<LocalNode> nodes) {
     if (count != null && count != nodes.size()) {
       throw new InvalidArgumentException(
-          "the cluster in %s has %d nodes, not %d: omit --local or use another directory"
+          "the cluster in %s has %s nodes, not %s: omit --local or use another directory"
               .formatted(where.directory(), nodes.size(), count));
     }
     int first = nodes.get(0).ports().clients();
     if (port != null && port != 0 && port != first) {
       throw new InvalidArgumentException(
-          "the cluster in %s is on port %d, not %d: omit --port or use another directory"
+          "the cluster in %s is on port %s, not %s: omit --port or use another directory"
               .formatted(where.directory(), first, port));
     }
   }

@@ -102,7 +102,7 @@ final class ConfigProblems {
       @Nullable BucketHistory history) {
     var rejection = Objects.requireNonNull(instances.get(0).refusals().get(name));
     String summary =
-        "%s is rejected by %d of %d instances (%s): %s"
+        "%s is rejected by %s of %s instances (%s): %s"
             .formatted(
                 name.isEmpty() ? "The configuration" : "Setting '" + name + "'",
                 instances.size(),
@@ -143,7 +143,7 @@ final class ConfigProblems {
         name,
         summary,
         "Set a valid value, or restore the last accepted value of " + String.join(", ", keys),
-        "rollback %s %d %s"
+        "rollback %s %s %s"
             .formatted(
                 target,
                 back.to(),

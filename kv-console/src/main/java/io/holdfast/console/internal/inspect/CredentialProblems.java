@@ -47,7 +47,7 @@ final class CredentialProblems {
                 problem(
                     Kind.PREVIOUS_PASSWORD,
                     user,
-                    "User '%s' has %d %s with its previous password"
+                    "User '%s' has %s %s with its previous password"
                         .formatted(user, count, count == 1 ? "connection" : "connections"),
                     "Give those clients the new password before you remove the previous one (a client with --password-file needs no restart, and is counted until then), and check",
                     STATUS)));

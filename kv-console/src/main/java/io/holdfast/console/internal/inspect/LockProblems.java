@@ -114,7 +114,7 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
       report(
           Kind.LOCK_LONG_WAIT,
           lock,
-          "%s has %d waiting, %s for %s%s"
+          "%s has %s waiting, %s for %s%s"
               .formatted(
                   title(lock),
                   lock.waiters().size(),

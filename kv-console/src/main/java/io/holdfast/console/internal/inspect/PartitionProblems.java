@@ -56,7 +56,7 @@ final class PartitionProblems {
                 .limit(MAX_NAMED)
                 .map(worker -> "worker " + Problems.message(worker))
                 .collect(Collectors.joining("; "))
-            + (all.size() > MAX_NAMED ? "; and %d more".formatted(all.size() - MAX_NAMED) : "");
+            + (all.size() > MAX_NAMED ? "; and %s more".formatted(all.size() - MAX_NAMED) : "");
     String remedy = "Find the cause in the log of that process, which recovers by itself; list ";
     if (set.partitions().isEmpty() && set.set().equals(JobReport.ELECTION)) {
       return new Problem(
@@ -96,7 +96,7 @@ final class PartitionProblems {
   }
 
   private static String some(List<String> names, PartitionReport set) {
-    return "%d of %d, such as '%s'"
+    return "%s of %s, such as '%s'"
         .formatted(
             names.size(),
             set.partitions().size(),

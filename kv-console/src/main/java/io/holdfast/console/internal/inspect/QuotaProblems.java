@@ -39,9 +39,9 @@ final class QuotaProblems {
     return problem(
         status,
         status.heap() == 0
-            ? "%s, or raise the quota to %dm if every node has a heap of %s; see the heap"
+            ? "%s, or raise the quota to %sm if every node has a heap of %s; see the heap"
                 .formatted(delete, wantedMib, heap)
-            : "%s, or restart the nodes with a heap of %s (the smallest has %d MiB)%s; see the usage"
+            : "%s, or restart the nodes with a heap of %s (the smallest has %s MiB)%s; see the usage"
                 .formatted(
                     delete,
                     heap,
@@ -56,7 +56,7 @@ final class QuotaProblems {
         : buckets.stream()
             .sorted(Comparator.comparingLong(BucketStatus::bytes).reversed())
             .limit(MAX_BUCKETS_NAMED)
-            .map(each -> "'%s' with %d KiB".formatted(each.config().name(), each.bytes() >> 10))
+            .map(each -> "'%s' with %s KiB".formatted(each.config().name(), each.bytes() >> 10))
             .collect(Collectors.joining(", ", " (the largest buckets: ", ")"));
   }
 

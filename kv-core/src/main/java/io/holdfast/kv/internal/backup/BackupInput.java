@@ -69,7 +69,7 @@ public final class BackupInput extends InputStream {
       return !ended;
     } catch (EOFException e) {
       throw new DamagedException(
-          "backup %s is truncated after byte %d: use another copy".formatted(file, position), e);
+          "backup %s is truncated after byte %s: use another copy".formatted(file, position), e);
     }
   }
 
@@ -81,7 +81,7 @@ public final class BackupInput extends InputStream {
     int version = in.readInt();
     if (version > BackupFormat.VERSION) {
       throw new DamagedException(
-          "backup %s has format version %d, this release reads up to %d: use a newer release"
+          "backup %s has format version %s, this release reads up to %s: use a newer release"
               .formatted(file, version, BackupFormat.VERSION));
     }
     if (version < 1) {
@@ -111,7 +111,7 @@ public final class BackupInput extends InputStream {
 
   private DamagedException damaged(String problem) {
     return new DamagedException(
-        "backup %s is damaged at byte %d (%s): use another copy"
+        "backup %s is damaged at byte %s (%s): use another copy"
             .formatted(file, position, problem));
   }
 

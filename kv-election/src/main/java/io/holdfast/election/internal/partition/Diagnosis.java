@@ -31,7 +31,7 @@ final class Diagnosis {
   private static final int NOTABLE_RESTARTS = 3;
 
   private static final String CROWDED =
-      "%s has failing calls; its full pool recently kept each of %d partitions from its turn: %s";
+      "%s has failing calls; its full pool recently kept each of %s partitions from its turn: %s";
 
   private final Instant now;
   private final List<Entry> entries = new ArrayList<>();
@@ -96,7 +96,7 @@ final class Diagnosis {
       Map<String, Row> rows, String member, PartitionList share, @Nullable Instant planned) {
     if (share.restarts() >= NOTABLE_RESTARTS
         && now.isBefore(share.started().plus(PartitionList.SHORT_LIFE))) {
-      workers.add("%s keeps restarting: %d times in a row".formatted(member, share.restarts()));
+      workers.add("%s keeps restarting: %s times in a row".formatted(member, share.restarts()));
     }
     State state =
         planned != null && planned.plus(GRACE).isAfter(now) ? State.MOVING : State.UNOWNED;

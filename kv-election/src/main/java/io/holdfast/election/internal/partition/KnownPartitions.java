@@ -60,7 +60,7 @@ final class KnownPartitions {
   private long checkSize(long total) {
     if (total > PartitionList.MAX_BYTES) {
       throw new InvalidArgumentException(
-          "the names of the partitions of '%s' take %d bytes, but the limit is %d: use shorter names or several sets"
+          "the names of the partitions of '%s' take %s bytes, but the limit is %s: use shorter names or several sets"
               .formatted(keys.set(), total, PartitionList.MAX_BYTES));
     }
     return total;

@@ -134,7 +134,7 @@ public final class LockBucket {
     }
     if (found.replicas() < wantedReplicas) {
       risks.add(
-          "it has %d of %d replicas, so the loss of a server can end every hold and reset the fencing tokens; run 'nats stream edit KV_%s --replicas %d'"
+          "it has %s of %s replicas, so the loss of a server can end every hold and reset the fencing tokens; run 'nats stream edit KV_%s --replicas %s'"
               .formatted(found.replicas(), wantedReplicas, found.name(), wantedReplicas));
     }
     if (found.replicas() > 1

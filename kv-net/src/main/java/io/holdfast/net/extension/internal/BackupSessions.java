@@ -52,7 +52,7 @@ public final class BackupSessions {
     if (!slots.tryAcquire()) {
       return CompletableFuture.failedFuture(
           new OverloadedException(
-              "%d backups are already running on this node: try again later; an abandoned one ends after %s"
+              "%s backups are already running on this node: try again later; an abandoned one ends after %s"
                   .formatted(MAX_BACKUPS, DurationText.display(idleTimeout))));
     }
     String id = UUID.randomUUID().toString();

@@ -65,7 +65,7 @@ final class BackupStream {
         read.reply()
             .completeExceptionally(
                 new InvalidArgumentException(
-                    "cannot read the backup at byte %d: the next is %d"
+                    "cannot read the backup at byte %s: the next is %s"
                         .formatted(read.offset(), offset)));
       }
       read = next(deadline);

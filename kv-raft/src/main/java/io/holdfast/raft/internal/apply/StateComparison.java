@@ -216,7 +216,7 @@ public final class StateComparison {
         && majority.hash() != mine.get().hash()) {
       stop.accept(
           new DamagedException(
-              ("the state of this node at log entry %d differs from that of a majority of the "
+              ("the state of this node at log entry %s differs from that of a majority of the "
                       + "cluster; stopping to avoid serving wrong data. Keep its directory for "
                       + "diagnosis and replace the node")
                   .formatted(question.index())));

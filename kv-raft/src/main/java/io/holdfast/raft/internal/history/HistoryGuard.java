@@ -149,7 +149,7 @@ public final class HistoryGuard {
 
   private static DamagedException diverged(Span span) {
     return new DamagedException(
-        ("this node's history conflicts with the leader's (term %d, from log entry %d): "
+        ("this node's history conflicts with the leader's (term %s, from log entry %s): "
                 + "other nodes were probably started from old copies of their data directories. "
                 + "Keep this directory, which may hold writes that they lack. Fencing tokens may "
                 + "have been reused, so stop all nodes and run 'holdfast recover' on the "

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,8 @@ public record NodeIdentity(
       var joining = joining(token);
       if (found.isPresent() && !found.get().equals(joining)) {
         throw new DirectoryRefusedException(
-            ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token "
-                    + "is for '%s', incarnation %d, of cluster '%s': %s")
+            ("%s belongs to node '%s', incarnation %s, of cluster '%s', but the join token "
+                    + "is for '%s', incarnation %s, of cluster '%s': %s")
                 .formatted(
                     directory,
                     found.get().nodeId(),
@@ -136,10 +137,7 @@ public record NodeIdentity(
     }
     // If the configured list has changed, take the voters from the log, or the node could elect
     // itself.
-    boolean first =
-        known.version() == 0
-            && self.incarnation() == 0
-            && initialClusterId(options).equals(identity.clusterId());
+    boolean first = known.version() == 0 && self.incarnation() == 0 && isInitial(options, identity);
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
     var book = new AddressBook(options.nodes(), known);
     return new NodeIdentity(
@@ -174,7 +172,7 @@ public record NodeIdentity(
     // With a shorter list, the node could elect itself and accept writes while its peers wait.
     if (known instanceof Birth.Agreed agreed && !agreed.claims().keySet().equals(book.numbers())) {
       throw new DirectoryRefusedException(
-          ("%s is bootstrapping a cluster of %d nodes, but %d are configured: restart with"
+          ("%s is bootstrapping a cluster of %s nodes, but %s are configured: restart with"
                   + " the original node list")
               .formatted(directory.folder(), agreed.claims().size(), book.numbers().size()));
     }
@@ -199,8 +197,7 @@ public record NodeIdentity(
           ? stored
           : token.roster();
     }
-    boolean same =
-        options.nodes().size() == 1 || initialClusterId(options).equals(identity.clusterId());
+    boolean same = options.nodes().size() == 1 || isInitial(options, identity);
     if (stored != null) {
       return same || agree(options, stored) ? stored : null;
     }
@@ -233,10 +230,29 @@ public record NodeIdentity(
    * {@link Birth} distinguishes clusters bootstrapped on the same addresses.
    */
   static String initialClusterId(ClusterOptions options) {
+    return initialClusterId(options, '0');
+  }
+
+  private static String initialClusterId(ClusterOptions options, int zero) {
     var text = new StringBuilder("holdfast cluster");
     for (ClusterNode node : Roster.founding(options.nodes()).nodes()) {
-      text.append(" %d=%s:%d".formatted(node.member().number(), node.host(), node.port()));
+      text.append(
+          " %s=%s:%s"
+              .formatted(
+                  digits(node.member().number(), zero), node.host(), digits(node.port(), zero)));
     }
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /** Up to release 0.7.0, the ID depended on the digits of the default locale. */
+  private static boolean isInitial(ClusterOptions options, Identity identity) {
+    return IntStream.rangeClosed('0', Character.MAX_VALUE)
+        .filter(zero -> Character.digit(zero, 10) == 0)
+        .anyMatch(zero -> initialClusterId(options, zero).equals(identity.clusterId()));
+  }
+
+  private static String digits(int number, int zero) {
+    int[] digits = Integer.toString(number).chars().map(digit -> digit - '0' + zero).toArray();
+    return new String(digits, 0, digits.length);
   }
 }

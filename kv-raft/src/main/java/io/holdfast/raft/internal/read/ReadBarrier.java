@@ -56,7 +56,7 @@ public final class ReadBarrier {
       if (waiting.size() >= MAX_WAITING) {
         answer.completeExceptionally(
             new OverloadedException(
-                "too many pending reads (limit %d); try again".formatted(MAX_WAITING),
+                "too many pending reads (limit %s); try again".formatted(MAX_WAITING),
                 MAX_WAITING));
         return answer;
       }

@@ -52,14 +52,14 @@ public final class AtomicFile {
     var bytes = readAll();
     if (bytes.limit() < HEADER_BYTES + Integer.BYTES) {
       throw new DamagedFileException(
-          path, bytes.limit(), "the file ends after %d bytes".formatted(bytes.limit()));
+          path, bytes.limit(), "the file ends after %s bytes".formatted(bytes.limit()));
     }
     int crcAt = bytes.limit() - Integer.BYTES;
     if (bytes.getLong(0) == magic
         && bytes.getInt(8) > version
         && bytes.getInt(crcAt) == crc(bytes, crcAt)) {
       throw new DirectoryRefusedException(
-          "%s has format version %d, this release reads up to %d: use a newer release"
+          "%s has format version %s, this release reads up to %s: use a newer release"
               .formatted(path, bytes.getInt(8), version));
     }
     if (bytes.getInt(crcAt) != crc(bytes, crcAt)) {
@@ -72,7 +72,7 @@ public final class AtomicFile {
       throw new DamagedFileException(
           path,
           0,
-          "found format %x version %d, expected %x version %d"
+          "found format %x version %s, expected %x version %s"
               .formatted(bytes.getLong(0), bytes.getInt(8), magic, version));
     }
     if (bytes.getLong(12) != owner) {
@@ -85,7 +85,7 @@ public final class AtomicFile {
       throw new DamagedFileException(
           path,
           20,
-          "body of %d bytes, expected %d".formatted(crcAt - HEADER_BYTES, bytes.getInt(20)));
+          "body of %s bytes, expected %s".formatted(crcAt - HEADER_BYTES, bytes.getInt(20)));
     }
     return bytes.slice(HEADER_BYTES, crcAt - HEADER_BYTES);
   }
@@ -97,7 +97,7 @@ public final class AtomicFile {
         throw new DamagedFileException(
             path,
             MAX_BYTES,
-            "the file has %d bytes, expected at most %d".formatted(size, MAX_BYTES));
+            "the file has %s bytes, expected at most %s".formatted(size, MAX_BYTES));
       }
       var bytes = ByteBuffer.allocate((int) size);
       file.read(bytes, 0);

@@ -73,7 +73,7 @@ enum CronField {
     int value = text.matches("\\d{1,4}") ? Integer.parseInt(text) : -1;
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "the %s must be %d to %d, got '%s'".formatted(this, min, max, text));
+          "the %s must be %s to %s, got '%s'".formatted(this, min, max, text));
     }
     return value;
   }

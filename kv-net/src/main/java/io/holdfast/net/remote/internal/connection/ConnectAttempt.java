@@ -131,7 +131,7 @@ final class ConnectAttempt {
     SocketException socket = find(SocketException.class);
     if (socket instanceof ConnectException
         && !String.valueOf(socket.getMessage()).contains("timed out")) {
-      return "nothing listens on port %d of %s, start the server or correct the URL"
+      return "nothing listens on port %s of %s, start the server or correct the URL"
           .formatted(server.port(), host);
     }
     if (socket != null) {

@@ -53,7 +53,7 @@ final class DiskHeadroom {
     var found = update(() -> {});
     if (found.isInsufficient()) {
       throw new DiskFullException(
-          ("only %d bytes are free at %s, but the next log segment and snapshot need %d: "
+          ("only %s bytes are free at %s, but the next log segment and snapshot need %s: "
                   + "free space, or delete keys")
               .formatted(found.usable(), folder, found.needed()));
     }

@@ -67,7 +67,7 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
       throw new DamagedFileException(
           file,
           offset,
-          "record %d of term %d with %d bytes is out of range".formatted(index, term, length));
+          "record %s of term %s with %s bytes is out of range".formatted(index, term, length));
     }
     var data = new byte[length];
     plain.get(data);
@@ -77,7 +77,7 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
       throw new DamagedFileException(
           file,
           offset,
-          "record %d has checksum %08x, expected %08x".formatted(index, crc.getValue(), expected));
+          "record %s has checksum %08x, expected %08x".formatted(index, crc.getValue(), expected));
     }
     return new LogRecord(index, term, kind, data);
   }

@@ -30,7 +30,7 @@ public final class FrameEncoder {
     long sectors = (bytes + Sector.PAYLOAD - 1) / Sector.PAYLOAD;
     if (sectors > (1 << 29) / Sector.BYTES) {
       throw new IllegalArgumentException(
-          "a batch of %d records has %d bytes, expected at most 512 MiB: append it in parts"
+          "a batch of %s records has %s bytes, expected at most 512 MiB: append it in parts"
               .formatted(batch.size(), bytes));
     }
     return (int) sectors;

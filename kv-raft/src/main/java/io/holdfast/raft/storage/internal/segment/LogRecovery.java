@@ -8,6 +8,7 @@ import io.holdfast.raft.storage.Presence;
 import io.holdfast.raft.storage.StorageScope;
 import io.holdfast.raft.storage.internal.AtomicFile;
 import io.holdfast.raft.storage.internal.FaultLatch;
+import io.holdfast.raft.storage.internal.LocalDigits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ public final class LogRecovery implements AutoCloseable {
   public Recovered run(FaultLatch latch) {
     try {
       disk.createFolder(folder);
+      LocalDigits.rename(disk, folder, SegmentHeader::isSegment);
       var index = verify();
       repair(index);
       return new Recovered(segments.stream().map(Scanned::segment).toList(), index);

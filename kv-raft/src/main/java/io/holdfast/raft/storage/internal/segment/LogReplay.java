@@ -26,7 +26,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           next.path(),
           32,
-          "begins with records %d to %d, expected %d to %d"
+          "begins with records %s to %s, expected %s to %s"
               .formatted(
                   header.firstIndex(), header.nextIndex() - 1, index.first(), index.next() - 1));
     }
@@ -53,7 +53,7 @@ final class LogReplay implements SegmentScan.Visitor {
         throw new DamagedFileException(
             segment.path(),
             offset,
-            "found record %d, expected %d".formatted(record.index(), index.next()));
+            "found record %s, expected %s".formatted(record.index(), index.next()));
       }
       index.add(
           new LogIndex.Location(
@@ -63,7 +63,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           segment.path(),
           offset,
-          "%d trailing bytes after the last record of a batch".formatted(body.remaining()));
+          "%s trailing bytes after the last record of a batch".formatted(body.remaining()));
     }
   }
 
@@ -81,7 +81,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           segment.path(),
           Segment.position(sector),
-          "invalid %s to %d in a log of records %d to %d"
+          "invalid %s to %s in a log of records %s to %s"
               .formatted(frame.kind(), argument, index.first(), index.next() - 1));
     }
     switch (frame.kind()) {
@@ -101,7 +101,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           oldest,
           0,
-          "records %d to %d are gone: a segment before this one is missing"
+          "records %s to %s are gone: a segment before this one is missing"
               .formatted(index.first(), index.base() - 1));
     }
   }

@@ -94,7 +94,7 @@ public final class LogVerifier {
             Finding.harmless(
                 segment.path(),
                 offset,
-                "a torn tail of %d bytes, never acknowledged; the next start removes it"
+                "a torn tail of %s bytes, never acknowledged; the next start removes it"
                     .formatted(sectors * Sector.BYTES)));
       }
       if (i < scanned.size() - 1 && !end.sealed()) {
@@ -152,7 +152,7 @@ public final class LogVerifier {
         0,
         first == last
             ? "this segment is missing"
-            : "%d segments are missing from here on".formatted(last - first + 1));
+            : "%s segments are missing from here on".formatted(last - first + 1));
   }
 
   /** Reports all bad sectors or, if there are none, checks the frame structure. */
@@ -181,7 +181,7 @@ public final class LogVerifier {
           Finding.damage(
               path,
               0,
-              "and %d more damaged ranges in this segment".formatted(places - MAX_PLACES)));
+              "and %s more damaged ranges in this segment".formatted(places - MAX_PLACES)));
     }
     if (findings.size() == before) {
       new SegmentScan(path, file, header).run((frame, at) -> {});
@@ -194,7 +194,7 @@ public final class LogVerifier {
           Finding.damage(
               path,
               Segment.position(first),
-              "%d bytes fail their checksums, in a segment that begins with record %d"
+              "%s bytes fail their checksums, in a segment that begins with record %s"
                   .formatted(count * Sector.BYTES, header.nextIndex())));
     }
     return 1;

@@ -79,7 +79,7 @@ public final class PositionFile {
       throw new DamagedFileException(
           newest,
           offset,
-          "the log ends with frame %d of segment %d, but was durable up to frame %d of segment %d"
+          "the log ends with frame %s of segment %s, but was durable up to frame %s of segment %s"
               .formatted(end.frames(), end.segment(), durable.frames(), durable.segment()));
     }
   }

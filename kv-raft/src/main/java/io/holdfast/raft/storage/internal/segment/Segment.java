@@ -135,7 +135,7 @@ public final class Segment {
       throw new DamagedFileException(
           path,
           position(firstSector) + skip,
-          "found record %d of term %d, expected %d of term %d"
+          "found record %s of term %s, expected %s of term %s"
               .formatted(record.index(), record.term(), index, location.term()));
     }
     return record;

@@ -153,7 +153,7 @@ public final class SegmentAllocator {
 
   private DiskFullException noSpace(int bytes, NoSpaceException cause) {
     return new DiskFullException(
-        ("no space for a log segment of %d bytes at %s: nothing was written; free space "
+        ("no space for a log segment of %s bytes at %s: nothing was written; free space "
                 + "to resume writes")
             .formatted(bytes, folder),
         cause);

@@ -3,9 +3,11 @@ package io.holdfast.raft.storage.internal.segment;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.Disk.DiskFile;
+import io.holdfast.raft.storage.internal.LocalDigits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
  * The first sector of a segment. It records the directory ID, sequence number and log range, so the
@@ -23,7 +25,7 @@ public record SegmentHeader(long owner, long sequence, int bytes, long firstInde
   private static final String SUFFIX = ".segment";
 
   public static String fileName(long sequence) {
-    return "%016d%s".formatted(sequence, SUFFIX);
+    return String.format(Locale.ROOT, "%016d%s", sequence, SUFFIX);
   }
 
   public static boolean isSegment(String name) {
@@ -34,7 +36,7 @@ public record SegmentHeader(long owner, long sequence, int bytes, long firstInde
   static SegmentHeader read(Path path, DiskFile file, long owner) throws IOException {
     long size = file.size();
     if (size < 2 * Sector.BYTES) {
-      throw new DamagedFileException(path, size, "the segment ends after %d bytes".formatted(size));
+      throw new DamagedFileException(path, size, "the segment ends after %s bytes".formatted(size));
     }
     var sector = ByteBuffer.allocate(Sector.BYTES);
     file.read(sector, 0);
@@ -43,7 +45,7 @@ public record SegmentHeader(long owner, long sequence, int bytes, long firstInde
       throw new DamagedFileException(
           path,
           Math.min(size, header.bytes()),
-          "the segment has %d bytes, expected %d".formatted(size, header.bytes()));
+          "the segment has %s bytes, expected %s".formatted(size, header.bytes()));
     }
     return header;
   }
@@ -65,14 +67,14 @@ public record SegmentHeader(long owner, long sequence, int bytes, long firstInde
     int version = sector.getInt();
     if (magic == MAGIC && version > VERSION) {
       throw new DirectoryRefusedException(
-          "%s has format version %d, this release reads up to %d: use a newer release"
+          "%s has format version %s, this release reads up to %s: use a newer release"
               .formatted(file, version, VERSION));
     }
     if (magic != MAGIC || version != VERSION) {
       throw new DamagedFileException(
           file,
           0,
-          "found format %x version %d, expected %x version %d"
+          "found format %x version %s, expected %x version %s"
               .formatted(magic, version, MAGIC, VERSION));
     }
     var header =
@@ -88,9 +90,9 @@ public record SegmentHeader(long owner, long sequence, int bytes, long firstInde
           12,
           "the segment belongs to data directory %x, expected %x".formatted(header.owner, owner));
     }
-    if (!file.endsWith(fileName(header.sequence))) {
+    if (!LocalDigits.hasName(file, fileName(header.sequence))) {
       throw new DamagedFileException(
-          file, 20, "segment number %d does not match the file name".formatted(header.sequence));
+          file, 20, "segment number %s does not match the file name".formatted(header.sequence));
     }
     if (header.bytes < 2 * Sector.BYTES
         || header.bytes % Sector.BYTES != 0

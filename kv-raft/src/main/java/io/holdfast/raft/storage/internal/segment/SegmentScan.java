@@ -129,14 +129,14 @@ final class SegmentScan {
     if (frames < proven) {
       throw damaged(
           sector,
-          "frame %d is incomplete, although frame %d is known to have been durable"
+          "frame %s is incomplete, although frame %s is known to have been durable"
               .formatted(frames + 1, proven));
     }
     for (int i = sector; i <= lastWritten; i++) {
       if (sealed || (frameOf[i] != 0 && frameOf[i] <= frames)) {
         throw damaged(
             i,
-            "unexpected sector of frame %d after the end of frame %d"
+            "unexpected sector of frame %s after the end of frame %s"
                 .formatted(frameOf[i], frames));
       }
     }

@@ -99,7 +99,7 @@ final class SegmentScrub implements FileScrub {
       throw new DamagedFileException(
           segment.path(),
           Math.min(size, header.bytes()),
-          "the segment has %d bytes, expected %d".formatted(size, header.bytes()));
+          "the segment has %s bytes, expected %s".formatted(size, header.bytes()));
     }
   }
 

@@ -59,7 +59,7 @@
     <disruptor.version>3.4.4</disruptor.version>
     <netty.version>4.2.18.Final</netty.version>
     <jnats.version>2.25.3</jnats.version>
-    <bcrypt.version>0.10.2</bcrypt.version>
+    <bcrypt.version>6.5.11</bcrypt.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <jackson.version>2.22.2</jackson.version>
     <jackson-jr.version>2.22.2</jackson-jr.version>
@@ -294,8 +294,8 @@
         </exclusions>
       </dependency>
       <dependency>
-        <groupId>at.favre.lib</groupId>
-        <artifactId>bcrypt</artifactId>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-crypto</artifactId>
         <version>${bcrypt.version}</version>
       </dependency>
       <dependency>

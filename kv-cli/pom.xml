@@ -134,6 +134,8 @@
                   <includes>
                     <include>kv-*.jar</include>
                     <include>lib/kv-*.jar</include>
+                    <include>lib/bcrypt-*.jar</include>
+                    <include>lib/bytes-*.jar</include>
                     <include>holdfast-*.tar.gz</include>
                   </includes>
                   <excludes>

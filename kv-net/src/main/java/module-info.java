@@ -7,7 +7,7 @@ module io.holdfast.net {
   requires io.github.resilience4j.core;
   requires io.nats.jnats;
   requires static micrometer.core;
-  requires static bcrypt;
+  requires static spring.security.crypto;
   requires static io.netty.buffer;
   requires static io.netty.codec;
   requires static io.netty.codec.http;

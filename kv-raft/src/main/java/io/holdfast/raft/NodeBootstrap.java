@@ -11,6 +11,7 @@ import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.engine.internal.jraft.ServiceFiles;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
@@ -73,6 +74,7 @@ final class NodeBootstrap {
       Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
     if (cluster != null) {
+      ServiceFiles.check(cluster.token() != null || cluster.nodes().size() > 1);
       FirstStart.check(cluster, tls, options.dataDirectory(), disk);
       Rejoining.attempt(cluster, tls, options.dataDirectory(), disk, options.openWait());
     }

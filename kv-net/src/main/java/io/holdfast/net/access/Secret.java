@@ -1,12 +1,12 @@
 package io.holdfast.net.access;
 
-import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.holdfast.kv.InvalidArgumentException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * A configured password or token, in plain text or as a bcrypt hash ({@code $2a$}, {@code $2b$} or
@@ -18,6 +18,7 @@ public final class Secret {
 
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
   private static final int SALT_AND_HASH = 53;
+  private static final int HASH_LENGTH = 31;
   private static final int MAX_COST = 16;
   private static final int DEFAULT_COST = 11;
 
@@ -80,7 +81,7 @@ public final class Secret {
               + BCRYPT_BYTES
               + ": choose another one");
     }
-    return new String(BCrypt.withDefaults().hash(DEFAULT_COST, bytes), StandardCharsets.US_ASCII);
+    return BCrypt.hashpw(bytes, BCrypt.gensalt(DEFAULT_COST));
   }
 
   /** Returns a hash with no known password that takes as long to verify as a real one. */
@@ -107,7 +108,13 @@ public final class Secret {
       return MessageDigest.isEqual(given, known);
     }
     byte[] truncated = given.length > BCRYPT_BYTES ? Arrays.copyOf(given, BCRYPT_BYTES) : given;
-    return BCrypt.verifyer().verify(truncated, known).verified;
+    byte[] computed = BCrypt.hashpw(truncated, configured).getBytes(StandardCharsets.UTF_8);
+    // The salt is left out, because some tools set the unused bits of its last character.
+    return MessageDigest.isEqual(hashPart(computed), hashPart(known));
+  }
+
+  private static byte[] hashPart(byte[] encoded) {
+    return Arrays.copyOfRange(encoded, encoded.length - HASH_LENGTH, encoded.length);
   }
 
   /** Returns the configured text as input for a digest. Never log it. */

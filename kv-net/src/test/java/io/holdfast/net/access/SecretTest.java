@@ -9,6 +9,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The hashes were made by the crypt function of a C library. */
@@ -83,5 +84,24 @@ class SecretTest {
   void shouldHideTheSecretInToString() {
     assertEquals("Secret[plain text]", Secret.of("opensesame").toString());
     assertFalse(User.withPassword("u", "opensesame", Permissions.ALL).toString().contains("open"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "x, 71, $2a$04$abcdefghijklmnopqrstuu.gc7UY/21CSNJGJg21jJzx9QiOpJ9bO",
+    "x, 72, $2b$04$abcdefghijklmnopqrstuubzadhGtS2zEF.gu0yd0opP6cVzb.e0i",
+    "\u00e9, 36, $2y$04$abcdefghijklmnopqrstuuKiIlCeXB6chNXkLyAo8C7XcLPzh6zUe",
+    "\u00e9, 3, $2a$04$abcdefghijklmnopqrstuu1lOhsxuMX7o3t/yF4kn0DxnflRD0a12",
+    "x\u20acx, 15, $2b$04$abcdefghijklmnopqrstuuIKz5G3RHOB6oC4OIiULzGzzvEInpsRK",
+    "\ud83d\ude00, 19, $2a$04$abcdefghijklmnopqrstuufmqG4mHlwnaPKycLAC9vbeB2HW7lGYC"
+  })
+  void shouldVerifyAnyTextAroundTheLengthLimit(String part, int times, String hash) {
+    assertTrue(Secret.of(hash).matches(part.repeat(times)));
+    assertFalse(Secret.of(hash).matches(part.repeat(times - 2)));
+  }
+
+  @Test
+  void shouldIgnoreTheUnusedBitsOfTheSalt() {
+    assertTrue(Secret.of("$2a" + HASH.replace("stuu", "stuv")).matches("correct horse"));
   }
 }

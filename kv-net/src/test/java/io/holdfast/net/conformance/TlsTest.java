@@ -10,11 +10,15 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.server.RawClient;
 import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.server.ServerOptions;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.net.tls.TlsOptions.Start;
+import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.TestAuthority;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -31,6 +35,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -297,5 +302,24 @@ class TlsTest {
     assertTrue(
         String.valueOf(refused.getMessage()).contains("connections are not " + missing + ";"),
         refused.getMessage());
+  }
+
+  /** jnats gives up on its reader after a second, so no close could be faster than that. */
+  @Test
+  void shouldCloseAStoreWithoutWaitingForItsReader() throws Exception {
+    try (var served = served(each -> each);
+        var log = new LogText()) {
+      var options = RemoteOptions.to("tls://127.0.0.1:" + served.port()).tls(client("")).build();
+      int woken = 0;
+      for (int i = 0; i < 5; i++) {
+        var store = RemoteStore.connect(options);
+        Eventually.pass(Duration.ofMillis(100));
+        long began = System.nanoTime();
+        store.close();
+        woken += System.nanoTime() - began < TimeUnit.SECONDS.toNanos(1) ? 1 : 0;
+      }
+      assertTrue(woken > 0);
+      assertEquals(0, log.lines("Exception") + log.lines("ERROR"), log::all);
+    }
   }
 }

@@ -141,6 +141,17 @@ public final class AbortableDataPort extends SocketDataPort {
     }
   }
 
+  /** Wakes the reader. Under TLS, jnats would not, and would then wait a second for it. */
+  @Override
+  public void shutdownInput() throws IOException {
+    Socket beneath = plain;
+    if (beneath == null) {
+      super.shutdownInput();
+    } else {
+      beneath.shutdownInput();
+    }
+  }
+
   /** Returns whether the socket was ever connected. Call on the thread that connected it. */
   boolean wasConnected() {
     return socket != null;

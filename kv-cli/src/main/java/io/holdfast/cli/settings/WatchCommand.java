@@ -9,6 +9,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,22 +52,23 @@ final class WatchCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     bucket.status(); // Fail fast if the bucket does not exist.
-    var left = new CountDownLatch(count);
+    var left = new AtomicInteger(count);
+    var done = new CountDownLatch(1);
     try (var view = ConfigView.on(bucket)) {
       view.ready(START_TIMEOUT);
       view.onChange(
           filter,
           change -> {
-            if (left.getCount() > 0) {
+            if (done.getCount() > 0) {
               difference.print(out(), json(), change, change.to());
-              left.countDown();
-            }
-            while (out().checkError() && left.getCount() > 0) {
-              left.countDown(); // The output is closed, as after "| head".
+              // checkError() flushes and detects a closed pipe.
+              if (out().checkError() || left.decrementAndGet() == 0) {
+                done.countDown();
+              }
             }
           });
       err().println("watching " + bucketName() + " from revision " + view.revision());
-      left.await();
+      done.await();
     }
     return ExitCode.DONE;
   }

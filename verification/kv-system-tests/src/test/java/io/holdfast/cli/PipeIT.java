@@ -57,6 +57,18 @@ class PipeIT {
     }
   }
 
+  @Test
+  void shouldEndAConfigWatchWhenItsOutputPipeCloses() throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      var bucket = node.store().createBucket(BucketConfig.of("b"));
+      Process shell = shell(node, "\"$@\" config watch b | head -n 1; exit ${PIPESTATUS[0]}");
+      for (int i = 0; !shell.waitFor(100, TimeUnit.MILLISECONDS); i++) {
+        bucket.put("key", "value-" + i);
+      }
+      assertEquals(0, shell.exitValue(), errors());
+    }
+  }
+
   /** A script that writes keys to a full disk must not go on as if all were there. */
   @Test
   void shouldReportAFailedWriteToStandardOutput() throws Exception {

@@ -66,6 +66,9 @@ archive_classes() {
 
 # Creates the archive while the command runs. Interrupting the command does not stop it.
 archive_classes_in_background() {
+  local limit
+  read_memory_limit
+  [ "$limit" = max ] || ((limit >= 1 << 30)) || return 0 # The additional JVMs would share a small container's memory.
   # Double fork, so that the job does not become a child of the JVM that replaces this shell.
   (archive_classes </dev/null >"$cache/holdfast-archive.log" 2>&1 9>&- &)
 }
@@ -81,13 +84,32 @@ dump_archive() {
   fi
 }
 
-# Sets heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
-size_heap() {
-  local total_kib=0 limit=max file
-  [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
+# Sets limit to the container's memory limit in bytes, or to "max".
+read_memory_limit() {
+  local file
+  limit=max
   for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
     [ ! -r "$file" ] || read -r limit <"$file"
   done
+}
+
+# Sets initial to an -Xms of $1 MiB, or to the user's max_heap if that is less: the JVM would refuse to start.
+size_initial_heap() {
+  local bits=0
+  initial="-Xms$1m"
+  case "$max_heap" in
+    '' | *[gGtT]) return 0 ;;
+    *[mM]) bits=20 ;;
+    *[kK]) bits=10 ;;
+  esac
+  ((10#${max_heap%[kKmM]} << bits >= $1 << 20)) || initial="-Xms$max_heap"
+}
+
+# Sets heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
+size_heap() {
+  local total_kib=0 limit
+  [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
+  read_memory_limit
   if ((total_kib > 0 && total_kib <= 4 << 20)) || { [ "$limit" != max ] && ((limit / 1024 < total_kib)); }; then
     heap_percentage=50
   else
@@ -104,10 +126,11 @@ in_c_locale() {
 }
 
 launch() {
-  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage
+  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage initial max_heap=''
   local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
   # The JVM refuses two collectors, so the user's choice replaces ours.
-  for extra in ${HOLDFAST_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
+  for extra in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
+    [[ ! "$extra" =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+[kKmMgGtT]?)$ ]] || max_heap="${BASH_REMATCH[2]}"
     [[ ! "$extra" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || g1="${BASH_REMATCH[0]}" serial="${BASH_REMATCH[0]}"
   done
   size_heap
@@ -121,8 +144,9 @@ launch() {
   fi
   # The request path is deep and has no hot loop. With default inlining, compiling it takes most of the CPU at first.
   local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+  size_initial_heap 36
   # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
-  server_options=("${options[@]}" "${compiler[@]}" "$g1" -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
+  server_options=("${options[@]}" "${compiler[@]}" "$g1" "$initial" "-XX:MaxRAMPercentage=$heap_percentage")
   # That path runs once per request, so by default it stays unoptimized for the first 5,000 of them.
   server_options+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500)
   server_options+=(-XX:Tier3InvokeNotifyFreqLog=7)
@@ -132,9 +156,9 @@ launch() {
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
-    bench) options+=("${compiler[@]}" "$g1" -Xms1g -Xmx1g) ;;
+    bench) size_initial_heap 1024 && options+=("${compiler[@]}" "$g1" "$initial" -Xmx1g) ;;
     # Most of these commands exit before compiling would pay off. Java 17 maps archived objects only with G1.
-    kv) options+=("$g1" -Xms16m -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData) ;;
+    kv) size_initial_heap 16 && options+=("$g1" "$initial" -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData) ;;
     *) options+=("$serial" -Xmx256m -XX:TieredStopAtLevel=1) ;;
   esac
   for extra in ${HOLDFAST_JAVA_OPTS:-}; do

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The launcher at the root, in a checkout of its own, with a {@code java} and a {@code mvn} that
@@ -146,6 +148,36 @@ class LauncherIT {
     Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
     assertEquals(0, launch(Map.of(), "server").waitFor());
     assertTrue(Files.readString(notes).contains("PerfDataSamplingInterval"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server, 32m, 32m",
+    "server, 32768K, 32768K",
+    "server, 1g, 36m",
+    "kv, 12m, 12m",
+    "bench, 512m, 512m"
+  })
+  void shouldKeepTheInitialHeapWithinTheUsersMaximum(String command, String max, String initial)
+      throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch(Map.of("HOLDFAST_JAVA_OPTS", "-Xmx" + max), command).waitFor());
+    awaitArchive();
+    assertTrue(Files.readString(notes).contains(" -Xms" + initial + " "), Files.readString(notes));
+  }
+
+  @Test
+  void shouldBuildNoClassArchiveInASmallContainer() throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    Path shared = home.resolve("kv-cli/src/dist/libexec/launcher.bash");
+    Files.writeString(shared, Files.readString(shared).replace("/sys/fs/cgroup", home.toString()));
+    Files.writeString(home.resolve("memory.max"), (256 << 20) + "\n");
+    assertEquals(0, launch().waitFor());
+    assertFalse(Files.exists(target.resolve("holdfast-archive.log")));
+
+    Files.writeString(home.resolve("memory.max"), (1 << 30) + "\n");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
   }
 
   private boolean hasArchive() throws IOException {

@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.MySql;
+import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcTimeoutException;
@@ -94,8 +95,26 @@ record R2dbcTransactionFence(
         .toList();
   }
 
-  /** Takes the same steps as {@link FenceRows#admit}. */
   Mono<Void> write() {
+    return MySql.is(product)
+        ? client.inConnection(R2dbcTransactionFence::beginAgain).then(writeRows())
+        : writeRows();
+  }
+
+  /**
+   * After DDL, MySQL commits each statement, so a fence would lock nothing. These two drivers know
+   * that from the server's replies; with another, a begin could commit an open transaction.
+   */
+  private static Mono<Void> beginAgain(Connection connection) {
+    String driver = connection.getMetadata().getClass().getName();
+    boolean known = driver.startsWith("org.mariadb.") || driver.startsWith("io.asyncer.");
+    return known && connection.isAutoCommit()
+        ? Mono.from(connection.beginTransaction())
+        : Mono.empty();
+  }
+
+  /** Takes the same steps as {@link FenceRows#admit}. */
+  private Mono<Void> writeRows() {
     FenceRows rows = grant.rows;
     Mono<Void> named = lock(rows.name()).flatMap(seen -> store(rows.name(), seen));
     Mono<Void> own = lock(rows.own()).flatMap(seen -> store(rows.own(), seen));

@@ -60,11 +60,16 @@ public final class ChildProcess {
   /** The IDs of the processes that got SIGKILL. */
   private final Set<String> killed = ConcurrentHashMap.newKeySet();
 
-  /** When the first call of {@link #stop} sent its signal. */
+  /** When the first call of {@link #stop} began. */
   private @Nullable Long stoppedNanos;
 
   /** The processes that {@link #stop} has signalled, and the highest ID that is not cleanup. */
   private final Set<ProcessHandle> stopped = new LinkedHashSet<>();
+
+  private boolean signalled;
+
+  /** When the processes that remain after the timeout get SIGKILL. */
+  private @Nullable Long killNanos;
 
   private long newestWorker;
   private boolean killAnnounced;
@@ -112,16 +117,24 @@ public final class ChildProcess {
 
   /**
    * Stops the command while its lock is held, and waits for all its processes. Those that run now
-   * get SIGTERM once, however many threads call this. Those that they start to clean up get only
-   * SIGKILL, after {@code timeout}.
+   * get SIGTERM once, however many threads call this. Those that they start to clean up get it
+   * after {@code timeout}, a second before SIGKILL. After Ctrl-C, the first signal waits until the
+   * command's own process has exited.
    */
   void stop(Duration timeout) throws InterruptedException {
-    long deadline = signalOnce() + timeout.toNanos();
+    boolean interrupted = TerminalInterrupt.hasReached(process.toHandle());
+    if (!interrupted) {
+      signalOnce();
+    }
+    long deadline = stopBegan() + timeout.toNanos();
     while (hasProcesses()) {
-      if (System.nanoTime() - deadline >= 0) {
+      if (System.nanoTime() - deadline >= 0 && isKillDue()) {
         announceKill(timeout, "; --stop-timeout allows more time");
         kill();
         return;
+      }
+      if (!process.isAlive()) {
+        signalOnce();
       }
       signalLateWorkers();
       TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
@@ -132,8 +145,25 @@ public final class ChildProcess {
     return !processTree().isEmpty();
   }
 
-  private synchronized long signalOnce() {
+  private synchronized long stopBegan() {
     if (stoppedNanos == null) {
+      stoppedNanos = System.nanoTime();
+    }
+    return stoppedNanos;
+  }
+
+  private synchronized boolean isKillDue() {
+    if (killNanos == null) {
+      signalled = true;
+      List<ProcessHandle> spared = processTree().stream().filter(stopped::add).toList();
+      spared.forEach(ProcessHandle::destroy);
+      killNanos = System.nanoTime() + (spared.isEmpty() ? 0 : TimeUnit.SECONDS.toNanos(1));
+    }
+    return System.nanoTime() - killNanos >= 0;
+  }
+
+  private synchronized void signalOnce() {
+    if (!signalled) {
       stopped.addAll(processTree());
       // Without a handler there is no cleanup, so every later process is a worker.
       newestWorker =
@@ -141,13 +171,12 @@ public final class ChildProcess {
       for (ProcessHandle each : stopped) {
         each.destroy();
       }
-      stoppedNanos = System.nanoTime();
+      signalled = true;
       signalLateWorkers();
       if (newestWorker != Long.MAX_VALUE) {
         newestWorker = 0; // Process IDs wrap around, so they are compared only once.
       }
     }
-    return stoppedNanos;
   }
 
   /** Signals what started between the listing and the signal, which is not cleanup. */

@@ -346,6 +346,37 @@ class LockCommandIT {
     assertFalse(errors(stopped).matches("(?s).*(SIGKILL|was lost).*"), errors(stopped));
   }
 
+  @Test
+  void shouldSignalAProcessThatStartedAfterTheFirstSignalBeforeKillingIt() throws Exception {
+    Files.writeString(
+        directory.resolve("job"),
+        "trap : TERM; sleep 50 & echo ready; wait; sleep 50; touch saved");
+    Process stopped = shell("exec \"$0\" lock --stop-timeout 1s late -- sh job");
+    firstLine(stopped);
+    signal("TERM", stopped);
+    stopped.waitFor();
+    assertTrue(Files.exists(directory.resolve("saved")), () -> errors(stopped));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "elect"})
+  void shouldLetTheCleanupFinishAfterCtrlC(String command) throws Exception {
+    Files.writeString(
+        directory.resolve("job"),
+        "trap 'sleep 1 && touch cleaned; exit' INT; sleep 50 & echo $!; wait");
+    Process terminal =
+        shell(
+            "H=\"$0\" exec env --default-signal=INT script -qec 'exec \"$H\" "
+                + command
+                + " --stop-timeout 1h typed -- sh job 2>log' /dev/null");
+    long worker = Long.parseLong(firstLine(terminal).strip());
+    terminal.getOutputStream().write(3);
+    terminal.getOutputStream().flush();
+    terminal.waitFor();
+    assertTrue(Files.exists(directory.resolve("cleaned")));
+    assertFalse(runs(worker));
+  }
+
   /** Runs a script without a locale, with the launcher as {@code $0}. */
   private Process shell(String script) throws IOException {
     Files.writeString(directory.resolve("pom.xml"), "not an argument");

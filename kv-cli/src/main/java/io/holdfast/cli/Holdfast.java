@@ -35,6 +35,7 @@ import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,14 +101,7 @@ public final class Holdfast extends CommandGroup {
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
     Startup.prepare(args);
-    Optional<String> garbled = UserLocale.undecodable(args);
-    if (garbled.isPresent()) {
-      System.err.println(
-          List.of(args).contains("--json")
-              ? Json.error(garbled.get(), ExitCode.USAGE)
-              : "holdfast: " + garbled.get());
-      System.exit(ExitCode.USAGE);
-    }
+    UserLocale.undecodable(args).ifPresent(problem -> refuseOrWarn(args, problem));
     StandardOutput output = StandardOutput.install();
     CommandLine line = commandLine(args);
     line.setExecutionStrategy(new GuardingStrategy(line.getExecutionStrategy()));
@@ -115,6 +109,36 @@ public final class Holdfast extends CommandGroup {
     System.out.flush();
     GuardedOutput.drain();
     System.exit(code == ExitCode.DONE ? written(output) : code);
+  }
+
+  /** A garbled name would be another lock or key, but a locked command may not mind. */
+  private static void refuseOrWarn(String[] args, String problem) {
+    String[] own = args.clone();
+    for (String word : lockedCommand(args)) {
+      own[Arrays.asList(own).lastIndexOf(word)] = "";
+    }
+    Optional<String> garbled = UserLocale.undecodable(own);
+    if (garbled.isPresent()) {
+      System.err.println(
+          List.of(args).contains("--json")
+              ? Json.error(garbled.get(), ExitCode.USAGE)
+              : "holdfast: " + garbled.get());
+      System.exit(ExitCode.USAGE);
+    }
+    System.err.println(
+        "holdfast: warning: the command gets replacement characters, because " + problem);
+  }
+
+  /** Returns the words that {@code lock} or {@code elect} would run. */
+  private static List<String> lockedCommand(String[] args) {
+    try {
+      var command = commandLine(args).parseArgs(args).subcommand();
+      return command != null && List.of("lock", "elect").contains(command.commandSpec().name())
+          ? command.matchedPositionalValue(0, List.<String>of()).stream().skip(1).toList()
+          : List.of();
+    } catch (CommandLine.ParameterException invalid) {
+      return List.of();
+    }
   }
 
   private static int written(StandardOutput output) {

@@ -28,8 +28,14 @@ public final class UserLocale {
     for (int i = 0; i < args.length; i++) {
       if (args[i].indexOf(REPLACEMENT) >= 0 && !(charset.equals("UTF-8") && typedAsUtf8())) {
         return Optional.of(
-            "argument %s is not valid %s, the encoding of the locale '%s': set LC_ALL to an installed locale with its encoding (see 'locale -a')"
-                .formatted(i + 1, charset, name()));
+            "argument %s is not valid %s, the encoding of the locale '%s': %sset LC_ALL to an installed locale with its encoding (see 'locale -a')"
+                .formatted(
+                    i + 1,
+                    charset,
+                    name(),
+                    charset.equals("UTF-8")
+                        ? "if it was cut inside a character, correct it; otherwise "
+                        : ""));
       }
     }
     return Optional.empty();

@@ -377,6 +377,16 @@ class LockCommandIT {
     assertFalse(runs(worker));
   }
 
+  @Test
+  void shouldOnlyWarnOfAnUndecodableWordOfTheCommand() throws Exception {
+    Process cut = shell("exec \"$0\" lock cut -- sh -c 'exit 42' \"$(printf 'f\\303')\"");
+    assertEquals(42, cut.waitFor(), () -> errors(cut));
+    assertTrue(errors(cut).matches("(?s).*warning: .*argument 7.*cut inside.*"), errors(cut));
+
+    Process both = shell("w=$(printf 'f\\303'); exec \"$0\" elect --value $w cut -- echo $w");
+    assertEquals(ExitCode.USAGE, both.waitFor(), () -> errors(both));
+  }
+
   /** Runs a script without a locale, with the launcher as {@code $0}. */
   private Process shell(String script) throws IOException {
     Files.writeString(directory.resolve("pom.xml"), "not an argument");

@@ -25,6 +25,11 @@ final class Startup {
     properties.putIfAbsent("picocli.disable.closures", "true");
     properties.putIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
     shortenNameCache();
+    if (commandName(args).equals("server")) {
+      // A cluster lacks a node until its peers have found that node's new address.
+      limitSeconds("networkaddress.cache.ttl", 5);
+      limitSeconds("networkaddress.cache.negative.ttl", 1);
+    }
     if (args.length > 0 && args[0].equals("kv")) {
       nameLogProvider();
       DaemonThreads.create("holdfast-preload", Startup::preloadClient).start();
@@ -50,6 +55,22 @@ final class Startup {
     // The JDK's own java.security file sets 10.
     if (configured == null || configured.equals("10")) {
       Security.setProperty(failed, System.getProperty("sun.net.inetaddr.negative.ttl", "1"));
+    }
+  }
+
+  private static String commandName(String[] args) {
+    for (String word : args) {
+      if (!word.startsWith("-")) {
+        return word;
+      }
+    }
+    return "";
+  }
+
+  /** Takes a limit below 10. A negative value would mean for ever. */
+  private static void limitSeconds(String property, int limit) {
+    if (!Security.getProperty(property).matches("[0-" + limit + "]")) {
+      Security.setProperty(property, Integer.toString(limit));
     }
   }
 

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The settings are global, so each case has its own JVM. */
 @Timeout(60)
@@ -27,19 +29,29 @@ class NameCacheTest {
     assertEquals("60 0", cacheSeconds("-Djava.security.properties=" + file));
   }
 
+  @ParameterizedTest
+  @CsvSource({"60, 5 1", "-1, 5 1", "0, 0 1"})
+  void shouldLimitTheCacheOfAServer(int configured, String expected) throws Exception {
+    assertEquals(expected, cacheSeconds("-Dsun.net.inetaddr.ttl=" + configured, "server"));
+  }
+
   private static String cacheSeconds(String option) throws Exception {
+    return cacheSeconds(option, "lock");
+  }
+
+  private static String cacheSeconds(String option, String command) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classes = System.getProperty("java.class.path");
     Process process =
-        new ProcessBuilder(java, option, "-cp", classes, Lock.class.getName()).start();
+        new ProcessBuilder(java, option, "-cp", classes, Command.class.getName(), command).start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  static final class Lock {
-    private Lock() {}
+  static final class Command {
+    private Command() {}
 
     public static void main(String[] args) {
-      Startup.prepare(new String[] {"lock"});
+      Startup.prepare(args);
       System.out.print(
           Security.getProperty("networkaddress.cache.ttl")
               + " "

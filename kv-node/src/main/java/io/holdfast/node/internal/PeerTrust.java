@@ -4,6 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.RestartReport.Trust;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.raft.PeerTls;
+import io.holdfast.raft.link.LinkTls;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -24,8 +25,19 @@ final class PeerTrust {
     if (files == null) {
       return Trust.NONE;
     }
-    var chain = new ArrayList<>(CertificateExpiry.certificates(files.certificate()));
-    List<X509Certificate> authorities = CertificateExpiry.certificates(files.authorities());
+    return of(
+        new LinkTls.Certificates(
+            CertificateExpiry.certificates(files.certificate()),
+            CertificateExpiry.certificates(files.authorities())));
+  }
+
+  static Trust inUse(@Nullable LinkTls loaded) {
+    return loaded == null ? Trust.NONE : of(loaded.certificates());
+  }
+
+  private static Trust of(LinkTls.Certificates certificates) {
+    var chain = new ArrayList<>(certificates.chain());
+    List<X509Certificate> authorities = certificates.authorities();
     for (int i = 0; i < chain.size(); i++) {
       for (X509Certificate authority : authorities) {
         if (!chain.contains(authority) && isSignedBy(chain.get(i), authority)) {

@@ -119,14 +119,15 @@ public final class RestartCheck {
       if (peers != null) {
         peers.checkFiles();
       }
-      return new Files(warning, PeerTrust.read(peerFiles), PeerTrust.read(next));
+      return new Files(warning, PeerTrust.inUse(peers), PeerTrust.read(next));
     } catch (InvalidArgumentException e) {
       if (Objects.equals(next, peerFiles)) {
         throw e;
       }
       // A start would use other files, so those are compared with the peers'.
       Trust afterRestart = PeerTrust.read(next);
-      return new Files(RestartReport.UNCHECKED + e.getMessage(), afterRestart, afterRestart);
+      return new Files(
+          RestartReport.UNCHECKED + e.getMessage(), PeerTrust.inUse(peers), afterRestart);
     }
   }
 

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +49,13 @@ public final class LinkTls {
   private List<Bytes> refused = List.of();
 
   private record Contexts(
-      SslContext accepting, SslContext connecting, List<CertificateExpiry> dates) {}
+      SslContext accepting,
+      SslContext connecting,
+      List<CertificateExpiry> dates,
+      Certificates certificates) {}
+
+  /** A node's certificate chain, and the CAs that it trusts. */
+  public record Certificates(List<X509Certificate> chain, List<X509Certificate> authorities) {}
 
   /** Certificates that have been read and checked. Immutable. */
   public static final class Loaded {
@@ -152,6 +159,11 @@ public final class LinkTls {
     return current.contexts.dates();
   }
 
+  /** Returns the certificates in use, whose files may have changed since. */
+  public Certificates certificates() {
+    return current.contexts.certificates();
+  }
+
   private static List<Bytes> contents(List<Path> files) {
     return files.stream().map(LinkTls::content).toList();
   }
@@ -205,7 +217,11 @@ public final class LinkTls {
               .endpointIdentificationAlgorithm(null)
               .build();
       selfTest(accepting, connecting);
-      return new Contexts(accepting, connecting, CertificateExpiry.read(certificate, authorities));
+      return new Contexts(
+          accepting,
+          connecting,
+          CertificateExpiry.read(certificate, authorities),
+          new Certificates(List.copyOf(shown.chain()), List.copyOf(trusted)));
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       // The handshake's own error does not name the dates.
       CertificateExpiry.read(certificate, null).forEach(each -> each.requireValid(Instant.now()));

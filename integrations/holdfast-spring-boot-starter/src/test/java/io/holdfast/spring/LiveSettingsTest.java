@@ -365,6 +365,21 @@ class LiveSettingsTest {
   @Import(Initialized.class)
   static class InitializedAndRebinding extends Rebinding {}
 
+  @Test
+  void shouldRestoreAZeroThatTheInitializedBeanHadBeforeTheOverride() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var context = start(InitializedAndRebinding.class)) {
+      Audit audit = context.getBean(Audit.class);
+      for (int days : List.of(7, 30)) {
+        writer.edit().put("audit.days", days).commit();
+        Applications.await("the override", () -> audit.getDays() == days);
+      }
+      writer.rollBack(good);
+      Applications.await("the default", () -> audit.getDays() == 0);
+      awaitRestartKeys();
+    }
+  }
+
   /** Spring Cloud 5.1 restores the defaults itself, and 4.3 does not. */
   @Test
   void shouldRestoreOnlyTheDefaultsThatInitializationCannotChange() throws Exception {

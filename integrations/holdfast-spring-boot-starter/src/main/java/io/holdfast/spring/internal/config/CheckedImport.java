@@ -123,6 +123,8 @@ final class CheckedImport {
     Map<String, String> levelsBefore = logLevels.beforeChange();
     unapplied.beforeChange(applied.keySet());
     unapplied.beforeChange(values.keySet());
+    unapplied.beforeAddition(
+        values.keySet().stream().filter(key -> !applied.containsKey(key)).toList());
     Set<String> changed = apply(values);
     incomplete = false;
     if (saved != null) {

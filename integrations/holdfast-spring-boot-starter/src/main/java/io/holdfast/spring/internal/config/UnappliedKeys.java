@@ -39,6 +39,9 @@ final class UnappliedKeys {
   /** What each bean that nothing binds again had read before the first change. */
   private final Map<Target, Map<ConfigurationPropertyName, Object>> bound = new HashMap<>();
 
+  /** The values such as false or zero that each bean had before a key was added. */
+  private final Map<Map.Entry<Target, String>, Object> overridden = new HashMap<>();
+
   private List<String> unapplied = List.of();
 
   UnappliedKeys(String bucket, SettingsCheck check, ConfigurableListableBeanFactory beans) {
@@ -52,6 +55,22 @@ final class UnappliedKeys {
     for (Target target : check.targets()) {
       if (keys.stream().anyMatch(target::reads) && bean(target) != null && !isRebound(target)) {
         bound.computeIfAbsent(target, check::boundValues);
+      }
+    }
+  }
+
+  /** Call before the refresh, with the keys that the bucket did not have. */
+  void beforeAddition(List<String> keys) {
+    for (Target target : check.targets()) {
+      for (String key : keys.stream().filter(target::reads).toList()) {
+        Object bean = bean(target);
+        boolean known = !unapplied.contains(key) && read(target, key, bean) != null;
+        Object value =
+            bean != null && known ? PropertyReader.value(bean, target.prefix(), key) : null;
+        overridden.remove(Map.entry(target, key));
+        if (value != null && !isContainer(value) && Defaults.isUnset(value)) {
+          overridden.put(Map.entry(target, key), value);
+        }
       }
     }
   }
@@ -99,7 +118,7 @@ final class UnappliedKeys {
       Object fresh = check.freshInstance(target);
       Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key);
       if (value != null
-          && !isUncertain(target, value)
+          && !isUncertain(target, old.key, value)
           && !LIST_ELEMENT.matcher(old.key).find()
           && !isContainer(value)) {
         new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
@@ -154,13 +173,14 @@ final class UnappliedKeys {
     if (value == null) {
       return first != null && !bean.equals(fresh);
     }
-    return (source == null && isUncertain(target, value))
+    return (source == null && isUncertain(target, old.key, value))
         || (first != null
             && !Objects.deepEquals(value, PropertyReader.value(bean, target.prefix(), old.key)));
   }
 
-  private boolean isUncertain(Target target, Object value) {
+  private boolean isUncertain(Target target, String key, Object value) {
     return Defaults.isUnset(value)
+        && !value.equals(overridden.get(Map.entry(target, key)))
         && Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()));
   }
 

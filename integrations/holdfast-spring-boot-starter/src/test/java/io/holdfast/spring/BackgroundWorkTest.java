@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
@@ -294,9 +295,50 @@ class BackgroundWorkTest {
     }
   }
 
+  @Test
+  void shouldWarnOnceOfAScheduledMethodThatTheLeaderLacks() throws Exception {
+    String roles = "holdfast.leader.election=roles";
+    try (var log = new CapturedLog();
+        var web = Applications.start(JoinsAtStartUp.class, SHARED, roles, "holdfast.owner=web")) {
+      assertEquals("ran", web.getBean(Chores.class).emit().block());
+      try (var same =
+              Applications.start(JoinsAtStartUp.class, SHARED, roles, "holdfast.owner=same");
+          var worker = Applications.start(Nightly.class, SHARED, roles, "holdfast.owner=worker")) {
+        same.getBean(JoinsAtStartUp.class).sweep();
+        assertNull(same.getBean(Chores.class).emit().block());
+        worker.getBean(Nightly.class).sweep();
+        worker.getBean(Nightly.class).sweep();
+        Applications.await(
+            "the warning",
+            () -> log.count("Nightly.sweep is skipped here, and the leader 'web'") > 0);
+        assertEquals(1, log.count("does not schedule"));
+        assertEquals(
+            Bytes.EMPTY,
+            web.getBean(Elections.class).election("roles").leader().orElseThrow().value());
+      }
+    }
+  }
+
+  @Test
+  void shouldNameALeaderWithTheSameOwnerAndAWorkingRemedy() {
+    try (var log = new CapturedLog()) {
+      for (String election : List.of("cached", "${random.uuid}")) {
+        try (var cached = instance("test", "holdfast.leader.election=" + election);
+            var later = instance("test", "holdfast.leader.election=" + election)) {
+          assertEquals("ran", cached.getBean(Chores.class).emit().block());
+          assertEquals(
+              election.equals("cached") ? null : "ran", later.getBean(Chores.class).emit().block());
+        }
+      }
+      assertEquals(1, log.count("own owner 'test'"));
+      assertEquals(0, log.count("check the connection"));
+    }
+  }
+
   static Stream<Arguments> bystanders() {
     return Stream.of(
         arguments(Nightly.class, "nightly=-"),
+        arguments(Nightly.class, "nightly=0 0 3 31 2 *"),
         arguments(NeverCreated.class, "unused="),
         arguments(GeneralListener.class, "unused="));
   }

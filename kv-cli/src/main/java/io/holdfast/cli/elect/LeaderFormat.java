@@ -3,6 +3,7 @@ package io.holdfast.cli.elect;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.protocol.ScheduleLabel;
 import java.util.Map;
 
 /** Formats election leaders as text or JSON. */
@@ -13,7 +14,7 @@ final class LeaderFormat {
     if (leader.grip() == LockStatus.Grip.FOREIGN) {
       return "no leader: the key was written outside the election; remove it with 'holdfast elect resign'";
     }
-    String value = leader.value().utf8();
+    String value = ScheduleLabel.hide(leader.value()).utf8();
     return TerminalText.shown(
         leader.owner()
             + " on "
@@ -30,6 +31,6 @@ final class LeaderFormat {
     fields.put("host", leader.host());
     fields.put("epoch", leader.token().toString());
     fields.put("since", leader.since().toString());
-    Json.putValue(fields, leader.value());
+    Json.putValue(fields, ScheduleLabel.hide(leader.value()));
   }
 }

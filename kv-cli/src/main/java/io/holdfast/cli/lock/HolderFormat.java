@@ -7,6 +7,7 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;
+import io.holdfast.locks.internal.protocol.ScheduleLabel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -73,7 +74,7 @@ final class HolderFormat {
     fields.put("host", holder.host());
     fields.put("token", holder.token().toString());
     fields.put("since", holder.since().toString());
-    Json.putValue(fields, holder.value());
+    Json.putValue(fields, ScheduleLabel.hide(holder.value()));
   }
 
   private static Map<String, Object> holderFields(LockEntry holder) {

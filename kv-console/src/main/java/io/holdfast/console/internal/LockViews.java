@@ -7,6 +7,7 @@ import io.holdfast.locks.internal.inspect.LockState;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.inspect.WaitGraph;
 import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.ScheduleLabel;
 import io.holdfast.net.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,6 +114,6 @@ final class LockViews {
           .text("token", details.token().toString())
           .text("grip", details.grip().name());
     }
-    ValuePreview.write(out, lock, details.value(), ValuePreview.SHORT);
+    ValuePreview.write(out, lock, ScheduleLabel.hide(details.value()), ValuePreview.SHORT);
   }
 }

@@ -16,6 +16,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.Observation;
+import io.holdfast.locks.internal.protocol.ScheduleLabel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** An election backed by a mutex. */
-final class MutexElection implements Election {
+public final class MutexElection implements Election {
   /** An effectively infinite timeout. */
   private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
 
@@ -132,6 +133,17 @@ final class MutexElection implements Election {
                 status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
   }
 
+  /** Finds the leader if its {@link ScheduleLabel} lacks a method. */
+  public CompletableFuture<Optional<Leader>> leaderWithout(String method) {
+    return locks
+        .holderAsync(name())
+        .thenApply(
+            found ->
+                found
+                    .filter(holder -> ScheduleLabel.lacks(holder.value(), method))
+                    .map(MutexElection::leader));
+  }
+
   /** Returns why the store is unreachable, or empty if it responds. */
   Optional<Throwable> storeFailure() {
     return locks.storeFailure();
@@ -152,8 +164,11 @@ final class MutexElection implements Election {
   private static List<Candidate> candidates(LockStatus status) {
     return Stream.concat(
             status.holder().filter(MutexElection::leads).stream()
-                .map(holder -> new Candidate(holder.owner(), holder.value(), true)),
-            status.waiters().stream().map(next -> new Candidate(next.owner(), next.value(), false)))
+                .map(
+                    holder ->
+                        new Candidate(holder.owner(), ScheduleLabel.hide(holder.value()), true)),
+            status.waiters().stream()
+                .map(next -> new Candidate(next.owner(), ScheduleLabel.hide(next.value()), false)))
         .toList();
   }
 
@@ -184,6 +199,6 @@ final class MutexElection implements Election {
   }
 
   private static Leader leader(LockStatus.Holder holder) {
-    return new Leader(holder.token(), holder.value(), holder.owner());
+    return new Leader(holder.token(), ScheduleLabel.hide(holder.value()), holder.owner());
   }
 }

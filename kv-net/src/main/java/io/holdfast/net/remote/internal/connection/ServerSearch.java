@@ -1,11 +1,9 @@
 package io.holdfast.net.remote.internal.connection;
 
-import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,12 +92,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** After a slow login, optional ones wait this many times as long as it took. */
   private static final int BUSY_FACTOR = 4;
 
-  /** A connection that is closed sooner did not time out: a proxy may have no server behind it. */
-  private static final Duration SLOW_LOGIN = Duration.ofMillis(250);
-
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
+  private final FirstConnectionRetry firstRetry;
   private final List<ConnectRound<C>> rounds = new ArrayList<>();
 
   private @Nullable Search search;
@@ -110,12 +106,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
   private long busyUntilNanos;
-  private boolean handshakeBroke;
-  private boolean firstRepeated;
-  private boolean loginCutOff;
-  private boolean refused;
-  private final long createdNanos;
-  private long roundNanos;
 
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
     this.context = context;
@@ -124,7 +114,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.retries = newRetries();
     this.optionalRetries = newOptionalRetries();
     this.optionalNotBeforeNanos = now();
-    this.createdNanos = now();
+    this.firstRetry = new FirstConnectionRetry(now(), options.connectTimeout());
     this.lastUseNanos = now();
     this.busyUntilNanos = now();
     this.limitNanos = now() - MAX_OPTIONAL_PAUSE.toNanos();
@@ -252,8 +242,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private void startRound(Search owner, List<ServerUrl> urls) {
     var round = new ConnectRound<>(context, this, FailoverTiming.interval(limit));
     rounds.add(round);
-    roundNanos = now();
-    loginCutOff = false;
+    firstRetry.roundStarted(now());
     owner.newest = round;
     round.start(urls);
   }
@@ -350,14 +339,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   @Override
   public void failed(C connection, Throwable failure) {
-    if (connection.progress() > 0 && failure instanceof IOException) {
-      handshakeBroke = true;
-    }
-    if (failure instanceof AttemptFailedException attempt) {
-      loginCutOff |= attempt.kind() == AttemptFailedException.Kind.LOGIN_CUT_OFF;
-      refused |= attempt.isRefusal();
-    }
-    refused |= failure instanceof UnauthorisedException;
+    firstRetry.failed(connection, failure);
     client.attemptFailed(connection.endpoint().url(), connection.endpoint().key(), failure);
   }
 
@@ -382,22 +364,12 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (current.reason.repeats() || !rounds.isEmpty()) {
       return;
     }
-    if (current.reason == Reason.FIRST && ((handshakeBroke && !firstRepeated) || loginWasSlow())) {
-      // A JVM that is starting on a busy machine can miss the server's handshake timeout.
-      firstRepeated = true;
+    if (current.reason == Reason.FIRST && firstRetry.tryRepeat(now())) {
       startRound(current, context.servers().all());
     } else {
       stop();
       client.searchFailed();
     }
-  }
-
-  /** Returns whether the first connection has time to repeat a login that the server ended. */
-  private boolean loginWasSlow() {
-    return loginCutOff
-        && !refused
-        && now() - roundNanos >= SLOW_LOGIN.toNanos()
-        && now() - createdNanos < options.connectTimeout().toNanos();
   }
 
   /**

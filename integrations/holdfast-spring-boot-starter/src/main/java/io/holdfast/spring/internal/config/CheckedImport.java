@@ -5,7 +5,6 @@ import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.io.File;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -31,9 +29,7 @@ final class CheckedImport {
   private final SettingsCheck check;
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
-  private final UnappliedKeys unapplied;
-  private final LogLevels logLevels;
-  private final Set<String> unknownLevels = new TreeSet<>();
+  private final LiveChanges changes;
 
   /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
   private boolean incomplete;
@@ -51,9 +47,8 @@ final class CheckedImport {
     this.imported = imported;
     this.view = view;
     this.check = check;
-    this.logLevels = logLevels;
     this.context = context;
-    this.unapplied = new UnappliedKeys(imported.bucket, check, context.getBeanFactory());
+    this.changes = new LiveChanges(imported.bucket, check, logLevels, context);
     this.saved =
         directory == null
             ? null
@@ -120,38 +115,16 @@ final class CheckedImport {
     if (!problems.isEmpty()) {
       return;
     }
-    Map<String, String> levelsBefore = logLevels.beforeChange();
-    unapplied.beforeChange(applied.keySet());
-    unapplied.beforeChange(values.keySet());
-    unapplied.beforeAddition(
-        values.keySet().stream().filter(key -> !applied.containsKey(key)).toList());
+    changes.prepare(applied.keySet(), values.keySet());
     Set<String> changed = apply(values);
     incomplete = false;
     if (saved != null) {
       saved.write(values);
     }
     warnIfShadowed(changed);
-    unknownLevels.removeAll(changed);
-    for (String key : changed) {
-      if (!logLevels.apply(key, !values.containsKey(key), levelsBefore)) {
-        unknownLevels.add(key);
-        log.warn(
-            "'{}' is no longer set in bucket '{}', but the level without it needs a restart",
-            key,
-            bucket());
-      }
-    }
     if (!changed.isEmpty()) {
-      Runnable refresh = () -> context.publishEvent(new ConfigChangedEvent(bucket(), changed));
-      var deleted = new TreeSet<>(changed);
-      deleted.removeAll(values.keySet());
-      unapplied.around(changed, deleted, refresh, this::reportNeedRestart);
+      changes.publish(changed, values.keySet(), ((DefaultConfigView) view)::reportNeedRestart);
     }
-  }
-
-  private void reportNeedRestart(List<String> ofBeans) {
-    var keys = Stream.concat(ofBeans.stream(), unknownLevels.stream()).distinct().sorted();
-    ((DefaultConfigView) view).reportNeedRestart(keys.toList());
   }
 
   private Set<String> apply(Map<String, Object> values) {

@@ -11,15 +11,13 @@ import io.holdfast.raft.engine.EngineGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
+import io.holdfast.raft.engine.QuietReplica;
 import io.holdfast.raft.engine.ReadConfirmation;
-import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.link.LinkOptions;
 import io.holdfast.raft.link.NettyLink;
 import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.Fsync;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -31,13 +29,11 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -125,7 +121,7 @@ final class LinkedGroup implements AutoCloseable {
   }
 
   /** One node; what it has applied can be looked at from any thread. */
-  final class Node implements Replica {
+  final class Node extends QuietReplica {
     private final int number;
     private final NodeStorage storage;
     private final NettyLink link;
@@ -245,39 +241,9 @@ final class LinkedGroup implements AutoCloseable {
     }
 
     @Override
-    public void notLeading() {}
-
-    @Override
-    public void following(Member leader, long term) {}
-
-    @Override
-    public void voting(Set<Member> voters) {}
-
-    @Override
-    public void notFollowing() {}
-
-    @Override
-    public void asked(byte[] request, Consumer<byte[]> answer) {}
-
-    @Override
     public AppliedState.Captured capture() {
       throw new UnsupportedOperationException("no snapshots here");
     }
-
-    @Override
-    public void snapshotTaken(long index, long bytes, Duration took) {}
-
-    @Override
-    public void restore(InputStream snapshot) {}
-
-    @Override
-    public void stopped(HoldfastException cause) {}
-
-    @Override
-    public void diskFull(DiskFullException cause) {}
-
-    @Override
-    public void diskHasRoom() {}
 
     @Override
     public String toString() {

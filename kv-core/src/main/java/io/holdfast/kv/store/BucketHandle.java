@@ -1,5 +1,7 @@
 package io.holdfast.kv.store;
 
+import static io.holdfast.kv.internal.ListingFilters.checked;
+
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
@@ -24,7 +26,6 @@ import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.internal.Compaction;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -214,11 +215,6 @@ final class BucketHandle implements Bucket, Compaction.Store {
 
   private static Condition at(String key, long expectedRevision) {
     return new Condition.KeyAt(key, expectedRevision);
-  }
-
-  private static List<String> checked(String... filters) {
-    Arrays.stream(filters).forEach(Names::checkFilter);
-    return filters.length == 0 ? List.of(">") : List.of(filters);
   }
 
   private <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> answer) {

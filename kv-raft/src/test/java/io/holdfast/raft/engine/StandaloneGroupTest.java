@@ -9,7 +9,7 @@ import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.internal.GuardedLog;
 import io.holdfast.raft.engine.internal.LogEntryCodec;
 import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.DiskFullException;
+import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.ForwardingDisk;
 import io.holdfast.raft.storage.LogOptions;
 import io.holdfast.raft.storage.LogRecord;
@@ -18,13 +18,11 @@ import io.holdfast.raft.storage.SnapshotFolder;
 import io.holdfast.raft.storage.StorageScope;
 import io.holdfast.raft.storage.VoteFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -243,7 +241,7 @@ class StandaloneGroupTest {
     }
   }
 
-  private static final class Told implements Replica {
+  private static final class Told extends QuietReplica {
     final CompletableFuture<Long> leading = new CompletableFuture<>();
     final CompletableFuture<HoldfastException> stopped = new CompletableFuture<>();
     volatile boolean throwing;
@@ -262,30 +260,9 @@ class StandaloneGroupTest {
     }
 
     @Override
-    public void notLeading() {}
-
-    @Override
-    public void following(Member leader, long term) {}
-
-    @Override
-    public void voting(Set<Member> voters) {}
-
-    @Override
-    public void notFollowing() {}
-
-    @Override
-    public void asked(byte[] request, Consumer<byte[]> answer) {}
-
-    @Override
     public AppliedState.Captured capture() {
       return new Captured();
     }
-
-    @Override
-    public void snapshotTaken(long index, long bytes, Duration took) {}
-
-    @Override
-    public void restore(InputStream snapshot) {}
 
     @Override
     public void stopped(HoldfastException cause) {
@@ -294,11 +271,5 @@ class StandaloneGroupTest {
         throw new IllegalStateException("planted");
       }
     }
-
-    @Override
-    public void diskFull(DiskFullException cause) {}
-
-    @Override
-    public void diskHasRoom() {}
   }
 }

@@ -13,6 +13,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.link.PeerRequests;
+import io.holdfast.raft.link.internal.ForwardingLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
  * a peer's history before Raft sees its request. A probe precedes the entries on every new
  * connection. Thread-safe.
  */
-public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements PeerLink {
+public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements ForwardingLink {
   /** A protobuf field that JRaft does not define, and that nodes of the first release ignore. */
   private static final int FIELD = 1000;
 
@@ -44,32 +45,16 @@ public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements P
   }
 
   @Override
-  public void serve(PeerRequests handler) {
-    link.serve(
-        new PeerRequests() {
-          @Override
-          public void handle(Message request, Consumer<Message> answer) {
-            if (accepts(request)) {
-              handler.handle(request, answer);
-            } else {
-              answer.accept(
-                  ErrorResponse.newBuilder()
-                      .setErrorCode(RaftError.EBUSY.getNumber())
-                      .setErrorMsg("the histories of the two nodes do not match")
-                      .build());
-            }
-          }
-
-          @Override
-          public boolean takesLong(Message request) {
-            return handler.takesLong(request);
-          }
-
-          @Override
-          public boolean isQuick(Message request) {
-            return handler.isQuick(request);
-          }
-        });
+  public void receive(Message request, Consumer<Message> answer, PeerRequests handler) {
+    if (accepts(request)) {
+      handler.handle(request, answer);
+    } else {
+      answer.accept(
+          ErrorResponse.newBuilder()
+              .setErrorCode(RaftError.EBUSY.getNumber())
+              .setErrorMsg("the histories of the two nodes do not match")
+              .build());
+    }
   }
 
   private boolean accepts(Message request) {
@@ -83,20 +68,5 @@ public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements P
     return request instanceof InstallSnapshotRequest install
         ? guard.acceptsLeader(install.getTerm(), attached.get(0))
         : guard.acceptsCandidate(attached.get(0));
-  }
-
-  @Override
-  public boolean isConnected(Endpoint peer) {
-    return link.isConnected(peer);
-  }
-
-  @Override
-  public void disconnect(Endpoint peer) {
-    link.disconnect(peer);
-  }
-
-  @Override
-  public void close() {
-    link.close();
   }
 }

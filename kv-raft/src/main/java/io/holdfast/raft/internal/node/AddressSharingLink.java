@@ -14,6 +14,7 @@ import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.link.PeerRequests;
+import io.holdfast.raft.link.internal.ForwardingLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
  * @param self this node at the address that it listens on
  */
 public record AddressSharingLink(PeerLink link, ClusterNode self, AddressBook book)
-    implements PeerLink {
+    implements ForwardingLink {
   /** A protobuf field that JRaft does not define, and that earlier releases ignore. */
   private static final int FIELD = 1001;
 
@@ -55,41 +56,10 @@ public record AddressSharingLink(PeerLink link, ClusterNode self, AddressBook bo
   }
 
   @Override
-  public void serve(PeerRequests handler) {
-    link.serve(
-        new PeerRequests() {
-          @Override
-          public void handle(Message request, Consumer<Message> answer) {
-            if (carriesAddress(request)) {
-              learnAddress(request);
-            }
-            handler.handle(request, answer);
-          }
-
-          @Override
-          public boolean takesLong(Message request) {
-            return handler.takesLong(request);
-          }
-
-          @Override
-          public boolean isQuick(Message request) {
-            return handler.isQuick(request);
-          }
-        });
-  }
-
-  @Override
-  public boolean isConnected(Endpoint peer) {
-    return link.isConnected(peer);
-  }
-
-  @Override
-  public void disconnect(Endpoint peer) {
-    link.disconnect(peer);
-  }
-
-  @Override
-  public void close() {
-    link.close();
+  public void receive(Message request, Consumer<Message> answer, PeerRequests handler) {
+    if (carriesAddress(request)) {
+      learnAddress(request);
+    }
+    handler.handle(request, answer);
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.net.remote.internal.bucket;
 
+import static io.holdfast.kv.internal.ListingFilters.checked;
+
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
@@ -250,14 +252,5 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
 
   private <T> CompletionStage<T> listing(CompletionStage<T> inner) {
     return futures.listing(inner, () -> consumers.isStreaming(name));
-  }
-
-  private static List<String> checked(String[] filters) {
-    if (filters.length == 0) {
-      return List.of(">");
-    }
-    List<String> all = List.of(filters);
-    all.forEach(Names::checkFilter);
-    return all;
   }
 }

@@ -16,7 +16,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
-import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.engine.QuietReplica;
 import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.DiskFullException;
@@ -31,9 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -234,7 +232,7 @@ class JRaftLogStorageTest {
   }
 
   /** Fails the test when the log speaks to its node, since nothing here goes wrong. */
-  private static class Unused implements Replica {
+  private static class Unused extends QuietReplica {
     @Override
     public void apply(long index, long term, ByteBuffer entry, @Nullable Proposal own) {
       throw new AssertionError();
@@ -254,18 +252,6 @@ class JRaftLogStorageTest {
     public void notLeading() {
       throw new AssertionError();
     }
-
-    @Override
-    public void following(Member leader, long term) {}
-
-    @Override
-    public void voting(Set<Member> voters) {}
-
-    @Override
-    public void notFollowing() {}
-
-    @Override
-    public void asked(byte[] request, Consumer<byte[]> answer) {}
 
     @Override
     public AppliedState.Captured capture() {

@@ -86,8 +86,9 @@ public record ClusterKeys(
   }
 
   private static Map<String, InetSocketAddress> member(SectionReader nodes, String name, Node at) {
+    String value = at instanceof Node.Text address ? address.text() : "";
     return Map.of(
-        name, nodes.at(at, name, () -> PeerAddress.parse("the node", nodes.text(at, name))));
+        name, nodes.at(at, name, value, () -> PeerAddress.parse("the node", nodes.text(at, name))));
   }
 
   /**
@@ -107,6 +108,7 @@ public record ClusterKeys(
           cluster.at(
               routes,
               "routes",
+              url,
               () -> PeerAddress.parse("the route", url.replaceFirst("^[a-z-]+://", "")));
       nodes.put(address.getHostString().replaceFirst("[.].*", ""), address);
     }

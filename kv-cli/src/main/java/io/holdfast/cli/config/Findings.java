@@ -15,12 +15,16 @@ final class Findings {
   private final List<String> warnings = new ArrayList<>();
   private final Set<String> ignored = new LinkedHashSet<>();
 
-  void error(InvalidArgumentException error) {
-    errors.add(String.valueOf(error.getMessage()));
+  private final Predicate<InvalidArgumentException> excused;
+
+  Findings(Predicate<InvalidArgumentException> excused) {
+    this.excused = excused;
   }
 
-  void discard(Predicate<String> error) {
-    errors.removeIf(error);
+  void error(InvalidArgumentException error) {
+    if (!excused.test(error)) {
+      errors.add(String.valueOf(error.getMessage()));
+    }
   }
 
   void ignored(String key) {

@@ -100,6 +100,6 @@ final class PermissionKeys {
         return right;
       }
     }
-    throw buckets.error(node, bucket, "is '" + word + "', expected read, write or manage");
+    throw buckets.invalid(node, bucket, word, "is '" + word + "', expected read, write or manage");
   }
 }

@@ -123,7 +123,8 @@ final class SectionReader {
     if (number >= min && number <= max) {
       return (int) number;
     }
-    throw error(node, key, "is '" + text + "', expected a number from " + min + " to " + max);
+    throw invalid(
+        node, key, text, "is '" + text + "', expected a number from " + min + " to " + max);
   }
 
   /**
@@ -149,7 +150,7 @@ final class SectionReader {
   private boolean flag(Node node, String key) {
     String word = text(node, key).toLowerCase(Locale.ROOT);
     if (!TRUE.contains(word) && !FALSE.contains(word)) {
-      throw error(node, key, "is '" + word + "', expected true or false");
+      throw invalid(node, key, word, "is '" + word + "', expected true or false");
     }
     return TRUE.contains(word);
   }
@@ -163,9 +164,10 @@ final class SectionReader {
     String text = text(node, key);
     long bytes = amount(text, 1024);
     if (bytes < 0) {
-      throw error(
+      throw invalid(
           node,
           key,
+          text,
           "is invalid: '" + text + "' is not a size: use a value such as 500, 64k, 256m or 1g");
     }
     if (bytes < min || bytes > max) {
@@ -188,7 +190,7 @@ final class SectionReader {
               ? Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000))
               : GoDuration.parse(text).orElseGet(() -> new DurationConverter().convert(text));
     } catch (TypeConversionException e) {
-      throw error(node, key, "is invalid: " + e.getMessage());
+      throw invalid(node, key, text, "is invalid: " + e.getMessage());
     }
     if (found.compareTo(min) < 0) {
       throw error(
@@ -238,13 +240,23 @@ final class SectionReader {
     return node.place().error("'" + path + key + "' " + what);
   }
 
+  /** Like {@link #error}, for a mistake in {@code value} itself. */
+  InvalidArgumentException invalid(Node node, String key, String value, String what) {
+    return UnsetVariables.attribute(path + key, value, error(node, key, what));
+  }
+
   /** Calls the supplier and adds the location of {@code node} to any validation error. */
   <T> T at(Node node, String key, Supplier<T> made) {
+    return at(node, key, "", made);
+  }
+
+  /** The same for a supplier that parses {@code value}. */
+  <T> T at(Node node, String key, String value, Supplier<T> made) {
     try {
       return made.get();
     } catch (InvalidArgumentException e) {
-      throw new InvalidArgumentException(
-          node.place() + ": '" + path + key + "': " + e.getMessage(), e);
+      String message = node.place() + ": '" + path + key + "': " + e.getMessage();
+      throw UnsetVariables.attribute(path + key, value, new InvalidArgumentException(message, e));
     }
   }
 
@@ -269,6 +281,10 @@ final class SectionReader {
   /** Reports an error and lets reading continue. */
   void report(Node node, String key, String what) {
     findings.error(error(node, key, what));
+  }
+
+  void report(InvalidArgumentException error) {
+    findings.error(error);
   }
 
   /** Warns of a value that is valid, but probably not what was meant. */

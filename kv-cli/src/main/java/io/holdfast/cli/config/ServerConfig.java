@@ -119,9 +119,11 @@ public record ServerConfig(
 
   /** Leaves out the settings whose error is {@code ignored}, so no server may use the result. */
   public static ServerConfig read(
-      Path file, UnaryOperator<@Nullable String> environment, Predicate<String> ignored)
+      Path file,
+      UnaryOperator<@Nullable String> environment,
+      Predicate<InvalidArgumentException> ignored)
       throws IOException {
-    var findings = new Findings();
+    var findings = new Findings(ignored);
     var files = new ArrayList<Path>();
     var fields = new SectionReader(ConfigParser.read(file, environment, files), "", findings);
     Settings settings = settings(fields);
@@ -131,7 +133,7 @@ public record ServerConfig(
         fields.attempt(() -> UserKeys.of(fields, tls.mapped(), clear), AccessRules.OPEN);
     NatsKeys.skipSystemAccount(fields);
     fields.rejectUnknownKeys();
-    findings.discard(ignored);
+
     findings.throwErrors();
     var warnings = new ArrayList<>(warnings(clear));
     warnings.addAll(findings.warnings());
@@ -182,9 +184,13 @@ public record ServerConfig(
     String word = fields.text(keys);
     if (node != null && word != null && !word.matches("(?i)enabled?|true|yes|on")) {
       fields.report(
-          node,
-          keys[0],
-          "is '" + word + "', but every Holdfast server stores data: enable it, or remove the key");
+          fields.invalid(
+              node,
+              keys[0],
+              word,
+              "is '"
+                  + word
+                  + "', but every Holdfast server stores data: enable it, or remove the key"));
     }
   }
 
@@ -196,8 +202,8 @@ public record ServerConfig(
   private static String logLevel(SectionReader fields, Node node) {
     String level = fields.text(node, "log_level");
     if (!Set.of("debug", "info", "warn", "error").contains(level)) {
-      throw fields.error(
-          node, "log_level", "is '" + level + "', expected debug, info, warn or error");
+      throw fields.invalid(
+          node, "log_level", level, "is '" + level + "', expected debug, info, warn or error");
     }
     return level;
   }

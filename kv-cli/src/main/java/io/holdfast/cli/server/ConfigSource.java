@@ -34,7 +34,8 @@ record ConfigSource(@Nullable Path file, TlsFlags tls, ClusterFlags cluster) {
   }
 
   /** See {@link ServerConfig#read(Path, UnaryOperator, Predicate)}. */
-  ServerConfig read(UnaryOperator<@Nullable String> environment, Predicate<String> ignored) {
+  ServerConfig read(
+      UnaryOperator<@Nullable String> environment, Predicate<InvalidArgumentException> ignored) {
     if (file == null) {
       return ServerConfig.NONE;
     }

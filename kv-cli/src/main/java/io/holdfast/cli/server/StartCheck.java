@@ -1,27 +1,19 @@
 package io.holdfast.cli.server;
 
 import io.holdfast.cli.config.ServerConfig;
+import io.holdfast.cli.config.UnsetVariables;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.tls.PemFiles;
-import io.holdfast.node.internal.RestartCheck.IncompleteException;
+import io.holdfast.node.internal.FileVerdict;
+import io.holdfast.node.internal.FileVerdict.Severity;
 import io.holdfast.raft.PeerTls;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a running server's files on disk, as {@code server --check} does. Thread-safe. */
-final class StartCheck implements Supplier<Optional<PeerTls>> {
-  /** Begins the value that stands in for an unset variable, and so marks the errors it causes. */
-  private static final String UNSET = "$unset.";
-
-  /** An error in one of these sections can drop it, so that the rest looks wrong. */
-  private static final Pattern IN_SECTION =
-      Pattern.compile(":\\d+: '(authorization|accounts|tls|cluster[.](nodes|routes|tls))");
+final class StartCheck implements FileVerdict.Source {
+  private static final FileVerdict NO_USERS =
+      new FileVerdict(Severity.ERROR, ConfigReloader.NO_USERS, null);
 
   private final ConfigSource setup;
   private final Consumer<ServerConfig> validation;
@@ -43,75 +35,64 @@ final class StartCheck implements Supplier<Optional<PeerTls>> {
     this.reloader = reloader;
   }
 
-  /**
-   * Returns the files for peers that the configuration now names.
-   *
-   * @throws IncompleteException if it uses a variable that this process lacks
-   * @throws RuntimeException if a start would refuse the files, or they have lost their users
-   */
   @Override
-  public synchronized Optional<PeerTls> get() {
+  public synchronized FileVerdict check() {
+    try {
+      return checkOrThrow();
+    } catch (RuntimeException e) {
+      return FileVerdict.error(e);
+    }
+  }
+
+  private FileVerdict checkOrThrow() {
     var now = FileVersions.of(setup.files(config));
     // A reload also fails if the files only need a restart, so its failure alone proves nothing.
     String failure = reloader.failure();
     if (!now.equals(valid) || !failure.isEmpty()) {
-      validate();
+      var unset = new UnsetVariables();
+      ServerConfig changed = validate(unset);
+      if (!unset.names().isEmpty()) {
+        return checkPartly(changed, unset);
+      }
+      config = changed;
       valid = now;
     }
-    if (failure.equals(ConfigReloader.NO_USERS)) {
-      throw new InvalidArgumentException(failure);
-    }
-    return Optional.ofNullable(peerFiles(config));
+    return failure.equals(ConfigReloader.NO_USERS)
+        ? NO_USERS
+        : FileVerdict.valid(peerFiles(config));
   }
 
   /** Reads on after an unset variable, which the next start may have, to find any other error. */
-  private void validate() {
-    var unset = new TreeSet<String>();
-    var ignored = new ArrayList<String>();
+  private ServerConfig validate(UnsetVariables unset) {
     ServerConfig changed = config;
-    boolean whole = false;
     try {
-      changed =
-          setup.read(
-              name -> valueOf(name, unset),
-              error -> !unset.isEmpty() && isUnknown(error) && ignored.add(error));
-      whole = ignored.stream().noneMatch(IN_SECTION.asPredicate());
-      if (whole) {
+      changed = setup.read(unset::resolve, unset::tryExcuse);
+      if (!unset.hasDroppedASection()) {
         validation.accept(changed);
       }
     } catch (InvalidArgumentException | ConfigSource.UnreadableException e) {
-      if (unset.isEmpty() || !isUnknown(e.getMessage())) {
+      // The node knows nothing of variables, and can only quote the path or name that it refuses.
+      if (!unset.occurIn(e.getMessage())) {
         throw e;
       }
     }
-    if (unset.isEmpty()) {
-      config = changed;
-      return;
-    }
-    // The validation may have ended early, and a reload ends at the first such variable.
+    return changed;
+  }
+
+  /** The validation may have ended early, and a reload ends at the first unset variable. */
+  private FileVerdict checkPartly(ServerConfig changed, UnsetVariables unset) {
     setup.files(changed).stream()
-        .filter(file -> !isUnknown(file))
+        .filter(file -> !unset.occurIn(file))
         .forEach(file -> PemFiles.require("certificate or key", file));
+    boolean whole = !unset.hasDroppedASection();
     if (whole && config.access().requireLogin() && !changed.access().requireLogin()) {
-      throw new InvalidArgumentException(ConfigReloader.NO_USERS);
+      return NO_USERS;
     }
-    throw new IncompleteException(
+    return new FileVerdict(
+        Severity.WARNING,
         "the running process lacks the environment variables %s: set them for the next start"
-            .formatted(unset),
-        peerFiles(whole && !isUnknown(peerFiles(changed)) ? changed : config));
-  }
-
-  private static boolean isUnknown(@Nullable Object value) {
-    return String.valueOf(value).contains(UNSET);
-  }
-
-  private static String valueOf(String variable, Set<String> unset) {
-    String value = System.getenv(variable);
-    if (value != null) {
-      return value;
-    }
-    unset.add(variable);
-    return UNSET + variable;
+            .formatted(unset.names()),
+        peerFiles(whole && !unset.occurIn(peerFiles(changed)) ? changed : config));
   }
 
   private @Nullable PeerTls peerFiles(ServerConfig of) {

@@ -6,6 +6,7 @@ import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.cluster.RestartReport.Trust;
+import io.holdfast.node.internal.FileVerdict.Severity;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.link.LinkTls;
 import java.util.List;
@@ -22,24 +23,10 @@ public final class RestartCheck {
   /** Less than the time for which another node waits for the report. */
   private static final int FILES_TIMEOUT_MILLIS = 1_500;
 
-  /** Thrown by a check that has found no error, but cannot tell whether a start would succeed. */
-  public static final class IncompleteException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    private final transient @Nullable PeerTls next;
-
-    /**
-     * {@code next} has the files for peers that a start would probably use, or is null for none.
-     */
-    public IncompleteException(String reason, @Nullable PeerTls next) {
-      super(reason);
-      this.next = next;
-    }
-  }
-
-  private record Files(String refusal, Trust now, Trust next) {
-    static Files refused(String why) {
-      return new Files(why, Trust.NONE, Trust.NONE);
+  private record Files(FileVerdict verdict, Trust now, Trust next) {
+    /** Reports no certificates, so that the node is not compared with its peers. */
+    Files(FileVerdict verdict) {
+      this(verdict, Trust.NONE, Trust.NONE);
     }
   }
 
@@ -47,8 +34,9 @@ public final class RestartCheck {
   private final @Nullable ClusterControl cluster;
   private final @Nullable PeerTls peerFiles;
   private final @Nullable LinkTls peers;
-  private volatile Supplier<Optional<PeerTls>> configuration;
-  private CompletableFuture<Files> reading = CompletableFuture.completedFuture(Files.refused(""));
+  private volatile FileVerdict.Source configuration;
+  private CompletableFuture<Files> reading =
+      CompletableFuture.completedFuture(new Files(FileVerdict.valid(null)));
 
   /** Creates the check. Without TLS between the nodes, the last two arguments are null. */
   public RestartCheck(
@@ -60,26 +48,33 @@ public final class RestartCheck {
     this.cluster = cluster;
     this.peerFiles = peerFiles;
     this.peers = peers;
-    this.configuration = () -> Optional.ofNullable(peerFiles);
+    this.configuration = () -> FileVerdict.valid(peerFiles);
   }
 
   /** Adds a check that throws for invalid files, and otherwise returns those for peers. */
   public void include(Supplier<Optional<PeerTls>> check) {
-    configuration = check;
+    configuration =
+        check instanceof FileVerdict.Source source
+            ? source
+            : () -> FileVerdict.valid(check.get().orElse(null));
   }
 
   /** Returns this node's report, without blocking. */
   CompletionStage<RestartReport> report() {
-    return unreachable()
-        .thenCombine(
-            files()
-                .copy()
-                .completeOnTimeout(
-                    Files.refused(RestartReport.UNFINISHED),
-                    FILES_TIMEOUT_MILLIS,
-                    TimeUnit.MILLISECONDS),
-            (silent, files) ->
-                new RestartReport(name, silent, files.refusal(), files.now(), files.next()));
+    var files =
+        files()
+            .thenApply(Optional::of)
+            .completeOnTimeout(Optional.empty(), FILES_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    return unreachable().thenCombine(files, this::toWire);
+  }
+
+  private RestartReport toWire(List<String> silent, Optional<Files> read) {
+    if (read.isEmpty()) {
+      return new RestartReport(name, silent, RestartReport.UNFINISHED, Trust.NONE, Trust.NONE);
+    }
+    Files files = read.get();
+    String prefix = files.verdict.severity() == Severity.WARNING ? RestartReport.UNCHECKED : "";
+    return new RestartReport(name, silent, prefix + files.verdict.reason(), files.now, files.next);
   }
 
   private CompletionStage<List<String>> unreachable() {
@@ -100,35 +95,28 @@ public final class RestartCheck {
     if (reading.isDone()) {
       reading =
           CompletableFuture.supplyAsync(this::read, RestartCheck::startThread)
-              .exceptionally(
-                  failure -> Files.refused(String.valueOf(Waiting.causeOf(failure).getMessage())));
+              .exceptionally(failure -> new Files(FileVerdict.error(Waiting.causeOf(failure))));
     }
     return reading;
   }
 
   private Files read() {
-    try {
-      return compare(configuration.get().orElse(null), "");
-    } catch (IncompleteException e) {
-      return compare(e.next, RestartReport.UNCHECKED + e.getMessage());
+    FileVerdict verdict = configuration.check();
+    if (verdict.severity() == Severity.ERROR) {
+      return new Files(verdict);
     }
-  }
-
-  private Files compare(@Nullable PeerTls next, String warning) {
     try {
       if (peers != null) {
         peers.checkFiles();
       }
-      return new Files(warning, PeerTrust.inUse(peers), PeerTrust.read(next));
     } catch (InvalidArgumentException e) {
-      if (Objects.equals(next, peerFiles)) {
-        throw e;
+      if (Objects.equals(verdict.next(), peerFiles)) {
+        return new Files(FileVerdict.error(e));
       }
-      // A start would use other files, so those are compared with the peers'.
-      Trust afterRestart = PeerTrust.read(next);
-      return new Files(
-          RestartReport.UNCHECKED + e.getMessage(), PeerTrust.inUse(peers), afterRestart);
+      // A start would use other files than these.
+      verdict = new FileVerdict(Severity.WARNING, String.valueOf(e.getMessage()), verdict.next());
     }
+    return new Files(verdict, PeerTrust.inUse(peers), PeerTrust.read(verdict.next()));
   }
 
   private static void startThread(Runnable task) {

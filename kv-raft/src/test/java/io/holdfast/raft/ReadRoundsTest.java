@@ -122,26 +122,9 @@ class ReadRoundsTest {
       bucket(leader).put("k", "held");
     }
     ClusterControl control = nodes.node("n" + third).cluster().orElseThrow();
-    var appends = new AtomicInteger();
-    peers.route(
-        (from, to, request) -> {
-          if (from == third && to == follower && request instanceof AppendEntriesRequest) {
-            appends.incrementAndGet();
-          }
-          return to;
-        });
-    peers.depose(leader, third);
-    Eventually.until(LONG, "the new leader at the follower", () -> appends.get() > 2);
+    changeLeaderUntilTheFollowerKnows();
     long term = control.status().join().term();
-    // From here on, only the reply to a read reports commits to the follower.
-    var reads = new AtomicInteger();
-    peers.route(
-        (from, to, request) -> {
-          if (from == follower && request instanceof ReadIndexRequest) {
-            reads.incrementAndGet();
-          }
-          return to == follower && request instanceof AppendEntriesRequest ? NOBODY : to;
-        });
+    AtomicInteger reads = blockAppendsAndCountReads();
     once(() -> bucket(leader).put("k", "new"));
     reads.set(0);
 
@@ -253,5 +236,31 @@ class ReadRoundsTest {
 
   private void open(int number, ClusterOptions cluster) {
     nodes.open("n" + number, nodes.directory(number), cluster, options -> options);
+  }
+
+  private void changeLeaderUntilTheFollowerKnows() throws Exception {
+    var appends = new AtomicInteger();
+    peers.route(
+        (from, to, request) -> {
+          if (from == third && to == follower && request instanceof AppendEntriesRequest) {
+            appends.incrementAndGet();
+          }
+          return to;
+        });
+    peers.depose(leader, third);
+    Eventually.until(LONG, "the new leader at the follower", () -> appends.get() > 2);
+  }
+
+  private AtomicInteger blockAppendsAndCountReads() {
+    // From here on, only the reply to a read reports commits to the follower.
+    var reads = new AtomicInteger();
+    peers.route(
+        (from, to, request) -> {
+          if (from == follower && request instanceof ReadIndexRequest) {
+            reads.incrementAndGet();
+          }
+          return to == follower && request instanceof AppendEntriesRequest ? NOBODY : to;
+        });
+    return reads;
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,8 +54,13 @@ class ShutdownHookTest {
           CompletableFuture.supplyAsync(
               () -> gate.start(() -> slowly(starting, signalled, held.token())).orElseThrow());
       starting.await();
-      var hook =
-          new Thread(() -> ShutdownHook.end(gate, Duration.ofSeconds(5), locks::close), "hook");
+      var exitedAtRelease = new AtomicBoolean();
+      Runnable release =
+          () -> {
+            exitedAtRelease.set(!main.join().hasProcesses());
+            locks.close();
+          };
+      var hook = new Thread(() -> ShutdownHook.end(gate, Duration.ofSeconds(5), release), "hook");
       hook.start();
       while (hook.getState() != Thread.State.BLOCKED) {
         assertTrue(hook.isAlive(), "it did not wait for the start");
@@ -66,7 +72,8 @@ class ShutdownHookTest {
       int status = main.get().waitFor();
       hook.join();
 
-      assertEquals(128 + 15, status, "ended by the signal's own");
+      assertEquals(128 + 15, status, "the command was not ended by SIGTERM");
+      assertTrue(exitedAtRelease.get(), "the lock was released while the command ran");
     }
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Expiry and its markers (guarantee G25; sources: NATS ADR-43 and ADR-48). */
+/** Expiry and its markers (guarantee G26; sources: NATS ADR-43 and ADR-48). */
 @Tag("G26")
 class ExpiryTest {
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -10,6 +10,7 @@ import io.holdfast.net.access.Login;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.protocol.ClientFrame;
+import io.holdfast.testkit.Eventually;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -53,8 +54,22 @@ class AuthenticationHandlerTest {
           new ClientFrame.Connect(Bytes.utf8("{\"user\":\"hashed\",\"pass\":\"correct horse\"}")),
           new ClientFrame.Ping());
 
-      assertFalse(channel.config().isAutoRead(), "it reads on");
+      assertFalse(channel.config().isAutoRead(), "reading continued during the check");
       assertTrue(channel.inboundMessages().isEmpty(), "a frame went on before the answer");
+
+      goOn.countDown();
+      // An embedded channel is not thread-safe, so wait until every thread has finished its check.
+      var again = new CountDownLatch(1);
+      occupy(gate, again);
+      again.countDown();
+      Eventually.until(
+          Duration.ofSeconds(30),
+          "reading resumes",
+          () -> {
+            channel.runPendingTasks();
+            return channel.config().isAutoRead();
+          });
+      assertTrue(channel.inboundMessages().contains(new ClientFrame.Ping()));
     } finally {
       goOn.countDown();
     }

@@ -51,7 +51,7 @@ class ReadBarrierTest {
     assertTrue(first.isDone());
     assertFalse(
         second.isDone() || third.isDone(),
-        "a round under way must not serve who came after it began");
+        "a round under way must not serve a read that began after it");
     assertEquals(2, rounds.size());
     rounds.get(1).confirmed();
     assertTrue(second.isDone() && third.isDone());

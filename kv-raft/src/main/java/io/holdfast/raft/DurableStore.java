@@ -152,9 +152,9 @@ public final class DurableStore {
           certificates.close();
         };
     watch.start();
-    place.start();
+    place.startWithRecovery();
     if (tls != null) {
-      certificates.start();
+      certificates.startWithRecovery();
     }
     try {
       var node = NodeBootstrap.of(options, tls, waiting, faults, scheduler);

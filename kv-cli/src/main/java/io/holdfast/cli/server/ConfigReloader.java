@@ -43,7 +43,7 @@ final class ConfigReloader implements Runnable {
 
   /** Polls the files until {@link #close}. */
   void watch() {
-    polls.start();
+    polls.startWithRecovery();
   }
 
   void close() {

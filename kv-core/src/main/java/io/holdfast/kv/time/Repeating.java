@@ -1,5 +1,6 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 
@@ -42,8 +43,14 @@ public final class Repeating implements AutoCloseable {
 
   /** Schedules the first run one interval from now. Call only once. */
   public synchronized void start() {
+    scheduleNext();
+  }
+
+  /** Like {@link #start}, with a second timer that resumes the task after the heap was full. */
+  @Internal
+  public synchronized void startWithRecovery() {
     if (!closed) {
-      // Scheduling a run needs memory, so a timer that needs none repeats a failed attempt.
+      // Scheduling a run needs memory, which a periodic timer does not.
       Duration period =
           interval.compareTo(MIN_RECOVERY_PERIOD) > 0 ? interval : MIN_RECOVERY_PERIOD;
       recovery.cancel();

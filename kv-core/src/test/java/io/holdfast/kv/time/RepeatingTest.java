@@ -3,6 +3,7 @@ package io.holdfast.kv.time;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.holdfast.kv.time.Scheduler.Cancellation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -65,7 +66,7 @@ class RepeatingTest {
             return time.schedule(delay, task);
           }
         };
-    new Repeating("test", fullHeap, SECOND, () -> runs++).start();
+    new Repeating("test", fullHeap, SECOND, () -> runs++).startWithRecovery();
     fullHeap.full = true;
     assertThrows(InternalError.class, () -> time.advance(SECOND));
     fullHeap.full = false;
@@ -80,8 +81,8 @@ class RepeatingTest {
   @Test
   void shouldLeaveNoTimerAfterCloseEvenIfStartedTwice() {
     var repeating = new Repeating("test", time, SECOND, () -> runs++);
-    repeating.start();
-    repeating.start();
+    repeating.startWithRecovery();
+    repeating.startWithRecovery();
 
     repeating.close();
     time.advance(SECOND);

@@ -148,7 +148,7 @@ public final class NodeCertificates implements AutoCloseable {
       warn(Instant.now());
       var timer =
           new Repeating("check the certificates", scheduler, INTERVAL, () -> warn(Instant.now()));
-      timer.start();
+      timer.startWithRecovery();
       onClose.add(timer::close);
     }
   }

@@ -39,7 +39,8 @@ public final class NodeFindings {
 
   /** Checks the store's time until the scheduler is closed. */
   public void start() {
-    new Repeating("check the store's time", scheduler, INTERVAL, this::warnOnce).start();
+    new Repeating("check the store's time", scheduler, INTERVAL, this::warnOnce)
+        .startWithRecovery();
   }
 
   List<NodeFinding> current() {

@@ -68,7 +68,7 @@ public final class InstanceReporter {
   }
 
   public void start() {
-    poller.start();
+    poller.startWithRecovery();
   }
 
   /** Adds keys to the following reports. They are no rejections, so they stop no rollout. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -111,5 +112,24 @@ class LineWriterTest {
     var thread = new CompletableFuture<Thread>();
     writer.submit(() -> thread.complete(Thread.currentThread()), 1);
     return thread.join();
+  }
+
+  /** Repeated, because a pause of the machine makes any line slow. */
+  @Test
+  void shouldWaitAgainAfterAFastLine() throws Exception {
+    Eventually.until(
+        Duration.ofSeconds(30),
+        "a caller that waits",
+        () -> {
+          writer.submit(
+              () ->
+                  new CompletableFuture<>().completeOnTimeout(1, 250, TimeUnit.MILLISECONDS).join(),
+              1);
+          write("fast");
+          writer.flush();
+          var written = new CompletableFuture<Integer>();
+          writer.submit(() -> written.completeOnTimeout(1, 5, TimeUnit.MILLISECONDS).join(), 1);
+          return written.isDone();
+        });
   }
 }

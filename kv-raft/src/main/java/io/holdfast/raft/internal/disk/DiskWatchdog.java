@@ -56,7 +56,7 @@ public final class DiskWatchdog implements AutoCloseable {
   }
 
   public void start() {
-    poller.start();
+    poller.startWithRecovery();
   }
 
   private void poll() {

@@ -82,11 +82,11 @@ public final class MaintenanceTasks implements AutoCloseable {
   }
 
   public void start() {
-    ticks.start();
+    ticks.startWithRecovery();
     scrub.start();
-    samples.start();
+    samples.startWithRecovery();
     if (spec.hasPeers()) {
-      comparisons.start();
+      comparisons.startWithRecovery();
     }
   }
 

@@ -47,8 +47,8 @@ public final class MembershipService implements AutoCloseable {
   }
 
   public void start() {
-    poller.start();
-    diskCheck.start();
+    poller.startWithRecovery();
+    diskCheck.startWithRecovery();
   }
 
   public void announce(String address) {

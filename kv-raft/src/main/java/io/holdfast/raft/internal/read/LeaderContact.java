@@ -42,7 +42,7 @@ public final class LeaderContact implements AutoCloseable {
   }
 
   public void start() {
-    checks.start();
+    checks.startWithRecovery();
   }
 
   private void check() {

@@ -43,8 +43,9 @@ import picocli.CommandLine.Spec;
     subcommands = {LsCommand.class, ObserveCommand.class, ResignCommand.class, HelpCommand.class},
     footer = {
       "%nHOLDFAST_FENCING_TOKEN holds the leader's epoch; later epochs sort after it. If"
-          + " leadership is lost, the command is stopped (SIGTERM, then SIGKILL) before another"
-          + " process can lead.",
+          + " leadership is lost, the command is stopped (SIGTERM, then SIGKILL). After"
+          + " 'elect resign', the deletion of its key or a pause, it can overlap the next leader,"
+          + " so the protected resource must reject stale tokens.",
       "%nIf the election has the name of a subcommand, put it after '--': holdfast elect"
           + " -- ls ./work.sh",
       "%nExit status: that of COMMAND, or 128+n if signal n terminated it.",

@@ -51,8 +51,9 @@ import picocli.CommandLine.Spec;
     subcommands = {LsCommand.class, WhyCommand.class, EvictCommand.class, HelpCommand.class},
     footer = {
       "%nHOLDFAST_FENCING_TOKEN holds the fencing token; later tokens sort after it. If"
-          + " the lock is lost, the command is stopped (SIGTERM, then SIGKILL) before another"
-          + " process can acquire it. If holdfast itself gets SIGKILL, the command keeps"
+          + " the lock is lost, the command is stopped (SIGTERM, then SIGKILL). After an"
+          + " eviction, the deletion of its key or a pause, it can overlap the next holder,"
+          + " and so can a background process that outlives it. If holdfast itself gets SIGKILL, the command keeps"
           + " running and another process can acquire the lock after --ttl, so the protected"
           + " resource must reject stale tokens.",
       "%nIf the lock has the name of a subcommand, put it after '--': holdfast lock -- ls"

@@ -115,4 +115,20 @@ class PagesTest {
   private static String words(String text) {
     return text.replaceAll("\\s+", " ").strip();
   }
+
+  @Test
+  void shouldBeginEveryTableWithItsHeader() throws Exception {
+    var broken = new ArrayList<String>();
+    for (Path page : Pages.all()) {
+      String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
+      var tables = Pattern.compile("(?m)(?:^ *\\|.*\n)++").matcher(prose);
+      while (tables.find()) {
+        List<String> rows = tables.group().lines().toList();
+        if (rows.size() < 2 || !rows.get(1).matches("[-|: ]+")) {
+          broken.add(page + ": " + rows.get(0));
+        }
+      }
+    }
+    assertEquals(List.of(), broken);
+  }
 }

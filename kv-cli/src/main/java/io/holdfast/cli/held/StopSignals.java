@@ -37,7 +37,7 @@ final class StopSignals<P> {
 
   private enum State {
     NEW,
-    /** The command has had Ctrl-C, so nothing is signalled until its own process exits. */
+    /** The command has had Ctrl-C, so nothing is signalled until it exits or the timeout. */
     INTERRUPTED,
     /** Processes that start now may be cleanup, and are spared until the timeout. */
     CLEANING_UP,
@@ -50,7 +50,10 @@ final class StopSignals<P> {
   private final LongSupplier nanos;
   private final Set<P> signalled = new HashSet<>();
   private State state = State.NEW;
+
+  /** The timeout, and once that has passed, the time for SIGKILL. */
   private long deadline;
+
   private boolean timedOut;
 
   StopSignals(Processes<P> processes, Consumer<P> sigterm, LongSupplier nanos) {

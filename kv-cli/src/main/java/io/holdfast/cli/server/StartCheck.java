@@ -79,7 +79,9 @@ final class StartCheck implements FileVerdict.Source {
     return changed;
   }
 
-  /** The validation may have ended early, and a reload ends at the first unset variable. */
+  /**
+   * Looks for missing files and lost users, which an unset variable hides from the other checks.
+   */
   private FileVerdict checkPartly(ServerConfig changed, UnsetVariables unset) {
     setup.files(changed).stream()
         .filter(file -> !unset.occurIn(file))

@@ -23,6 +23,7 @@ public final class RestartCheck {
   /** Less than the time for which another node waits for the report. */
   private static final int FILES_TIMEOUT_MILLIS = 1_500;
 
+  /** {@code now} is the trust in use, and {@code next} that after a restart. */
   private record Files(FileVerdict verdict, Trust now, Trust next) {
     /** Reports no certificates, so that the node is not compared with its peers. */
     Files(FileVerdict verdict) {
@@ -51,7 +52,9 @@ public final class RestartCheck {
     this.configuration = () -> FileVerdict.valid(peerFiles);
   }
 
-  /** Adds a check that throws for invalid files, and otherwise returns those for peers. */
+  /**
+   * Sets the check of the configuration, which throws or returns the next start's peer TLS files.
+   */
   public void include(Supplier<Optional<PeerTls>> check) {
     configuration =
         check instanceof FileVerdict.Source source

@@ -21,7 +21,7 @@ public class FirstCallAgainstElectionTest {
   private CompletableFuture<Boolean> runs;
 
   public FirstCallAgainstElectionTest() {
-    participation.start(Participation.State.JOINED_BEFORE_FIRST_CALL);
+    participation.start(Participation.State.JOINED_AND_FIRST_CALL_WAITS);
   }
 
   @Actor

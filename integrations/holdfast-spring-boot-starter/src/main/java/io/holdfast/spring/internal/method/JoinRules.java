@@ -40,10 +40,10 @@ record JoinRules(
       // Such a listener may come from a library, and must not keep the application from starting.
       log.warn("A listener for leadership gets no events. {}", NAME_THE_ELECTION);
     } else if (listens) {
-      return State.JOINED_BEFORE_FIRST_CALL;
+      return State.JOINED_AND_FIRST_CALL_WAITS;
     }
     if (!scheduled().isEmpty() || (!hasMethods && properties.leader().election() != null)) {
-      return State.JOINED_BEFORE_FIRST_CALL;
+      return State.JOINED_AND_FIRST_CALL_WAITS;
     }
     // A leader that never calls its methods would keep every instance from running them.
     return State.JOINS_AT_FIRST_CALL;

@@ -14,7 +14,7 @@ final class Participation {
     /** The first call joins, and waits for a leader. */
     JOINS_AT_FIRST_CALL,
     /** The first call waits for a leader, because skipping it could lose a daily run. */
-    JOINED_BEFORE_FIRST_CALL,
+    JOINED_AND_FIRST_CALL_WAITS,
     JOINED
   }
 
@@ -55,7 +55,7 @@ final class Participation {
 
   private boolean awaitsFirstCall() {
     State now = state;
-    return now == State.JOINS_AT_FIRST_CALL || now == State.JOINED_BEFORE_FIRST_CALL;
+    return now == State.JOINS_AT_FIRST_CALL || now == State.JOINED_AND_FIRST_CALL_WAITS;
   }
 
   private synchronized void beginFirstCall() {

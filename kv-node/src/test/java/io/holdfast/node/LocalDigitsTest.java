@@ -55,11 +55,11 @@ class LocalDigitsTest {
     var nodes =
         Map.of(
             "a",
-            new InetSocketAddress("127.0.0.1", 7001),
+            InetSocketAddress.createUnresolved("127.0.0.1", 7001),
             "b",
-            new InetSocketAddress("127.0.0.1", 7002),
+            InetSocketAddress.createUnresolved("127.0.0.1", 7002),
             "c",
-            new InetSocketAddress("127.0.0.1", 7003));
+            InetSocketAddress.createUnresolved("127.0.0.1", 7003));
     String text =
         String.format(
             PERSIAN,

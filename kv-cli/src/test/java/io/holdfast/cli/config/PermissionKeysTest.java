@@ -20,7 +20,7 @@ class PermissionKeysTest {
 
   private Permissions of(String user) throws IOException {
     Path file = Files.writeString(folder.resolve("u.conf"), user);
-    var findings = new Findings();
+    var findings = new Findings(error -> false);
     var fields =
         new SectionReader(ConfigParser.read(file, name -> null, new ArrayList<>()), "", findings);
     Permissions found = PermissionKeys.of(fields, Permissions.ALL);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -116,20 +115,18 @@ class LineWriterTest {
 
   /** Repeated, because a pause of the machine makes any line slow. */
   @Test
-  void shouldWaitAgainAfterAFastLine() throws Exception {
-    Eventually.until(
-        Duration.ofSeconds(30),
-        "a caller that waits",
-        () -> {
-          writer.submit(
-              () ->
-                  new CompletableFuture<>().completeOnTimeout(1, 250, TimeUnit.MILLISECONDS).join(),
-              1);
-          write("fast");
-          writer.flush();
-          var written = new CompletableFuture<Integer>();
-          writer.submit(() -> written.completeOnTimeout(1, 5, TimeUnit.MILLISECONDS).join(), 1);
-          return written.isDone();
-        });
+  void shouldWaitAgainAfterAFastLine() {
+    boolean waited = false;
+    for (int i = 0; i < 100 && !waited; i++) {
+      writer.submit(
+          () -> new CompletableFuture<>().completeOnTimeout(1, 250, TimeUnit.MILLISECONDS).join(),
+          1);
+      write("fast");
+      writer.flush();
+      var written = new CompletableFuture<Integer>();
+      writer.submit(() -> written.completeOnTimeout(1, 5, TimeUnit.MILLISECONDS).join(), 1);
+      waited = written.isDone();
+    }
+    assertTrue(waited);
   }
 }

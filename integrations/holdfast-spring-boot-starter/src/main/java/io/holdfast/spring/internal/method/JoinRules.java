@@ -80,7 +80,7 @@ record JoinRules(
 
   /** The expression is empty for a fixed rate or delay. */
   private static boolean canFire(@Nullable String cron) {
-    return cron != null && CronExpression.isValidExpression(cron)
+    return (cron != null && CronExpression.isValidExpression(cron))
         ? CronExpression.parse(cron).next(ZonedDateTime.now(ZoneOffset.UTC)) != null
         : !Scheduled.CRON_DISABLED.equals(cron);
   }

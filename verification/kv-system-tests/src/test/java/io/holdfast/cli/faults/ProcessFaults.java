@@ -52,6 +52,8 @@ final class ProcessFaults {
         node,
         "LD_PRELOAD=" + FAKE_CLOCK,
         "FAKETIME=" + (ahead ? "+1h" : "-1h"),
+        // With this workaround for glibc, every timed wait of a JVM spins.
+        "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "FAKETIME_DONT_FAKE_MONOTONIC=1");
     return () -> {
       cluster.node(node).kill();

@@ -150,6 +150,8 @@ launch() {
   # That path runs once per request, so by default it stays unoptimized for the first 5,000 of them.
   server_options+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500)
   server_options+=(-XX:Tier3InvokeNotifyFreqLog=7)
+  # It also leaves the interpreter earlier.
+  server_options+=(-XX:Tier3InvocationThreshold=40 -XX:Tier3MinInvocationThreshold=20 -XX:Tier3CompileThreshold=400 -XX:Tier0InvokeNotifyFreqLog=4)
   server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
   # Before Java 25, sampling the counters for jstat wakes an idle JVM 20 times a second.
   [ -z "$java_known" ] || [ "$java_major" -ge 25 ] || server_options+=(-XX:PerfDataSamplingInterval=1000)

@@ -80,7 +80,9 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
       return;
     }
     batch = null;
-    if (full.readableBytes() <= BATCH_BYTES || !hasBacklog(ctx.channel())) {
+    int bytes = full.readableBytes();
+    boolean splitSavesMemory = 2L * Integer.highestOneBit(bytes) - bytes >= PIECE_BYTES;
+    if (bytes <= BATCH_BYTES || !splitSavesMemory || !hasBacklog(ctx.channel())) {
       ctx.write(full, ctx.voidPromise());
       return;
     }

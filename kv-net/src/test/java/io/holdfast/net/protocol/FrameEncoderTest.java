@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.holdfast.kv.Bytes;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FrameEncoderTest {
   private final EmbeddedChannel channel = new EmbeddedChannel(new FrameEncoder());
@@ -46,6 +49,15 @@ class FrameEncoderTest {
     channel.finishAndReleaseAll();
 
     assertNull(channel.readOutbound());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"70000, 2", "120000, 1"})
+  void shouldSplitABatchOfABacklogOnlyIfThatSavesMemory(int bytes, int buffers) {
+    var message = new Message("a", null, Bytes.EMPTY, Bytes.utf8("x".repeat(bytes)));
+    var backlog = Unpooled.wrappedBuffer(new byte[50_000]);
+    channel.writeOutbound(backlog, new ServerFrame.Deliver("1", message));
+    assertEquals(1 + buffers, channel.outboundMessages().size());
   }
 
   private String nextWrite() {

@@ -18,7 +18,7 @@ public final class LineWriter {
   /** Leaves room for scheduling within the documented 250 ms. */
   private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** Longer writes share one maximum wait, so that a series of them cannot add up. */
+  /** Longer writes share one maximum wait, until a fast one grants a short wait again. */
   private static final long SLOW_NANOS = MAX_WAIT_NANOS / 10;
 
   private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -37,9 +37,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.PGConnection;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.r2dbc.connection.DelegatingConnectionFactory;
@@ -239,6 +242,63 @@ class SuspendedFenceTest {
           }
         });
     assertEquals(6, Bank.balance(name));
+  }
+
+  @Test
+  void shouldAddNoRowToAResultThatTheSuspendedTransactionReads() {
+    String rows =
+        IntStream.range(0, 300)
+            .mapToObj(i -> "SELECT " + i)
+            .collect(Collectors.joining(" UNION ALL "));
+    Mono<Long> count =
+        Bank.REACTIVE_SQL
+            .sql(rows)
+            .fetch()
+            .all()
+            .concatMap(row -> Access.R2DBC.newTransaction(ReactiveLocks.fence()).thenReturn(row))
+            .count();
+    outer(Access.R2DBC, count.doOnNext(read -> assertEquals(300, read)).then()).block();
+  }
+
+  @Test
+  void shouldNotReadAheadInAStreamedResult() {
+    assumeTrue(Bank.MYSQL && !Bank.MYSQL_SERVER);
+    var streaming = new JdbcTemplate(Bank.SQL.getDataSource());
+    streaming.setFetchSize(10);
+    ResultSetExtractor<Boolean> isLoaded =
+        rows -> {
+          inner(Access.JDBC, Mono.empty()).block();
+          return rows.unwrap(org.mariadb.jdbc.client.result.Result.class).loaded();
+        };
+    METHODS.fencedTransaction(
+        name, () -> assertFalse(streaming.query("SELECT * FROM seq_1_to_1000", isLoaded)));
+  }
+
+  @Test
+  void shouldFenceDuringACopyOfTheSuspendedTransaction() {
+    assumeFalse(Bank.H2 || Bank.MYSQL);
+    ConnectionCallback<Long> load =
+        connection -> {
+          var copy =
+              connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY ledger FROM STDIN");
+          inner(Access.JDBC, Mono.empty()).block();
+          return copy.endCopy();
+        };
+    METHODS.fencedTransaction(name, () -> Bank.SQL.execute(load));
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRestoreAReactiveFenceThatASavepointHasUndone() {
+    Access access = Access.R2DBC;
+    Mono<Void> undone =
+        execute(access, "SAVEPOINT item")
+            .then(access.fence())
+            .then(execute(access, "ROLLBACK TO SAVEPOINT item"));
+    Access.REACTIVE
+        .lockedTransaction(name, undone.then(inner(access, assertRowIsLocked())))
+        .block();
+    assertTrue(hasRow(Bank.SQL));
   }
 
   @Test

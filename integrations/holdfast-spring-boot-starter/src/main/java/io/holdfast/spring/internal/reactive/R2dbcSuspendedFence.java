@@ -3,11 +3,14 @@ package io.holdfast.spring.internal.reactive;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
+import io.holdfast.spring.internal.transaction.BusyConnections;
 import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
+import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
+import io.r2dbc.spi.Wrapped;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,7 @@ final class R2dbcSuspendedFence {
 
   private final LockSearch search = new LockSearch(UUID.randomUUID());
   private final GuardedTransaction transaction;
+  private final Connection connection;
   private final DatabaseClient suspended;
   private final DatabaseClient current;
   private final String product;
@@ -36,7 +40,7 @@ final class R2dbcSuspendedFence {
   private Mono<Location> answer = Mono.empty();
 
   R2dbcSuspendedFence(TakenFence fence, ConnectionFactory database, Grant grant) {
-    var connection = ((ConnectionHolder) fence.connection).getConnection();
+    this.connection = ((ConnectionHolder) fence.connection).getConnection();
     this.transaction = fence.transaction;
     this.suspended =
         DatabaseClient.create(
@@ -58,8 +62,12 @@ final class R2dbcSuspendedFence {
   }
 
   private Mono<Boolean> compare(Location there, Location here) {
-    return SuspendedFence.needsRepeat(product, there, here)
-        ? new R2dbcTransactionFence(suspended, product, grant, false).write().thenReturn(true)
+    if (R2dbcTransactionFence.hasLeftTransaction(connection)) {
+      return Mono.just(false);
+    }
+    // A deadlock, DDL or a rollback to a savepoint may have released the fence.
+    return there.equals(here)
+        ? new R2dbcTransactionFence(suspended, product, grant, false).repeat().thenReturn(true)
         : Mono.just(SuspendedFence.mayShareTable(there, here, grant));
   }
 
@@ -79,12 +87,24 @@ final class R2dbcSuspendedFence {
 
   /** Sends one query at a time, so that a long result delays only the first transaction. */
   private synchronized Mono<Location> ask() {
+    if (query.isDone() && mayMixResults()) {
+      return Mono.empty();
+    }
     if (query.isDone()) {
       CompletableFuture<Location> sent = locate(suspended).toFuture();
       query = sent;
       answer = Mono.fromFuture(sent, true).timeout(ANSWER_WAIT, Mono.empty()).cache();
     }
     return answer;
+  }
+
+  private boolean mayMixResults() {
+    Object driver = connection;
+    while (driver instanceof Wrapped<?> wrapper && wrapper.unwrap() instanceof Connection inner) {
+      driver = inner;
+    }
+    return connection.getMetadata().getClass().getName().startsWith("org.mariadb.")
+        && BusyConnections.isBusyMariaDb(driver);
   }
 
   private Mono<Boolean> isLockedDespite(Throwable failure) {
@@ -94,7 +114,9 @@ final class R2dbcSuspendedFence {
           .sql(search.label())
           .then()
           .onErrorComplete()
-          .then(current.sql(search.query()).fetch().first().hasElement());
+          .then(current.sql(search.query()).map(row -> Boolean.TRUE.equals(row.get(0))).one())
+          .doOnNext(labelled -> LockSearch.warnIfHidden(labelled, grant))
+          .hasElement();
     }
     transaction.endedByDatabase(SuspendedFence.ended(grant, failure));
     return Mono.just(false);

@@ -95,7 +95,18 @@ record R2dbcTransactionFence(
         .toList();
   }
 
-  Mono<Void> write() {
+  /** Locks the row of an earlier fence again, and writes only if it has lost the token. */
+  Mono<Void> repeat() {
+    String row = grant.rows.isDefault() ? grant.rows.name() : grant.rows.own();
+    // On PostgreSQL, only the write limits its wait for a rival.
+    String lock = product.equals("PostgreSQL") ? " FOR UPDATE SKIP LOCKED" : " FOR UPDATE";
+    return read(SELECT + lock, row)
+        .filter(grant.token::equals)
+        .hasElement()
+        .flatMap(kept -> kept ? Mono.empty() : writeRows());
+  }
+
+  private Mono<Void> write() {
     return MySql.is(product)
         ? client.inConnection(R2dbcTransactionFence::beginAgain).then(writeRows())
         : writeRows();
@@ -105,12 +116,14 @@ record R2dbcTransactionFence(
    * After DDL, MySQL commits each statement, so a fence would lock nothing. These two drivers know
    * that from the server's replies; with another, a begin could commit an open transaction.
    */
-  private static Mono<Void> beginAgain(Connection connection) {
+  static boolean hasLeftTransaction(Connection connection) {
     String driver = connection.getMetadata().getClass().getName();
     boolean known = driver.startsWith("org.mariadb.") || driver.startsWith("io.asyncer.");
-    return known && connection.isAutoCommit()
-        ? Mono.from(connection.beginTransaction())
-        : Mono.empty();
+    return known && connection.isAutoCommit();
+  }
+
+  private static Mono<Void> beginAgain(Connection connection) {
+    return hasLeftTransaction(connection) ? Mono.from(connection.beginTransaction()) : Mono.empty();
   }
 
   /** Takes the same steps as {@link FenceRows#admit}. */

@@ -13,6 +13,9 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 
 /** Checks the fence of a suspended JDBC transaction for the transaction of {@code current}. */
 record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) implements Runnable {
+  /** MySQL's error after {@code LOCK TABLES}, which has committed the transaction. */
+  private static final int TABLE_NOT_LOCKED = 1100;
+
   /** Returns whether the fence protects a transaction, whose commit then checks it again. */
   boolean tryRelyOn(GuardedTransaction transaction) throws SQLException {
     if (holder().getConnectionHandle() == null
@@ -30,21 +33,55 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
 
   private boolean protects() throws SQLException {
     Connection suspended = holder().getConnection();
-    Location there;
+    Optional<Location> there;
     try {
-      there = locate(suspended);
+      there = askSuspended();
     } catch (SQLException e) {
-      if (!isStreaming(e)) {
-        return isLockedDespite(e);
-      }
-      SuspendedFence.warnOfUnchecked(grant, "it is still reading a result");
-      return SuspendedFence.mayShareTable(askDriver(suspended), askDriver(current), grant);
+      return isLockedDespite(e);
+    }
+    if (there.isEmpty()) {
+      SuspendedFence.warnOfUnchecked(grant, "it may still be transferring rows");
+      // On PostgreSQL, the driver would send statements for this too.
+      return isPostgreSql(suspended)
+          || SuspendedFence.mayShareTable(askDriver(suspended), askDriver(current), grant);
     }
     Location here = locate(current);
-    if (SuspendedFence.needsRepeat(current.getMetaData().getDatabaseProductName(), there, here)) {
+    return (here.equals(there.get()) && !isPostgreSql(current))
+        ? tryRepeat(suspended)
+        : SuspendedFence.mayShareTable(there.get(), here, grant);
+  }
+
+  /** Except on PostgreSQL, a deadlock or DDL releases a fence, and the connection goes on. */
+  private boolean tryRepeat(Connection suspended) throws SQLException {
+    try {
       grant.rows.admit(suspended, grant.token, grant.fenceWait(), false);
+      return true;
+    } catch (SQLException e) {
+      if (e.getErrorCode() == TABLE_NOT_LOCKED) {
+        return false;
+      }
+      throw e;
     }
-    return SuspendedFence.mayShareTable(there, here, grant);
+  }
+
+  /** Returns empty if the connection is busy. */
+  private Optional<Location> askSuspended() throws SQLException {
+    Connection suspended = holder().getConnection();
+    try {
+      return BusyConnections.isBusy(suspended, holder().isOpen())
+          ? Optional.empty()
+          : Optional.of(locate(suspended));
+    } catch (SQLException e) {
+      // MySQL's driver has no code for this refusal.
+      if (String.valueOf(e.getMessage()).startsWith("Streaming result set")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isPostgreSql(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
   }
 
   /**
@@ -53,9 +90,9 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
   @Override
   public void run() {
     try {
-      var unused = locate(holder().getConnection());
+      var unused = askSuspended();
     } catch (SQLException e) {
-      if (!isStreaming(e) && !isLockedDespite(e)) {
+      if (!isLockedDespite(e)) {
         throw SuspendedFence.lost(grant);
       }
     }
@@ -67,17 +104,14 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
       return false;
     }
     LockSearch search = fence.check(LockSearch.class, taken -> new LockSearch(UUID.randomUUID()));
-    var unused = hasRow(holder().getConnection(), search.label());
-    return hasRow(current, search.query());
+    var unused = firstValue(holder().getConnection(), search.label());
+    Optional<Boolean> found = firstValue(current, search.query());
+    found.ifPresent(labelled -> LockSearch.warnIfHidden(labelled, grant));
+    return found.isPresent();
   }
 
   private ConnectionHolder holder() {
     return (ConnectionHolder) fence.connection;
-  }
-
-  /** MySQL's driver sends no statement while it streams a result. */
-  private static boolean isStreaming(SQLException e) {
-    return String.valueOf(e.getMessage()).startsWith("Streaming result set");
   }
 
   /** Always sends a statement, which fails if the database has ended the session. */
@@ -102,12 +136,12 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
     return new Location(connection.getCatalog(), connection.getSchema() + url);
   }
 
-  private static boolean hasRow(Connection connection, String query) {
+  private static Optional<Boolean> firstValue(Connection connection, String query) {
     try (var statement = connection.createStatement();
         var rows = statement.executeQuery(query)) {
-      return rows.next();
+      return rows.next() ? Optional.of(rows.getBoolean(1)) : Optional.empty();
     } catch (SQLException e) {
-      return false;
+      return Optional.empty();
     }
   }
 }

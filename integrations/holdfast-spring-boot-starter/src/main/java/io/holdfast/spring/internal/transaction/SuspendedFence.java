@@ -48,13 +48,28 @@ public final class SuspendedFence {
       return "SELECT 1 /* " + id + " */";
     }
 
-    /** Returns a row to another transaction if that session locks its fence table. */
+    /**
+     * Returns true to another transaction if that session locks its fence table, and false if one
+     * does whose label is hidden, as it is after {@code SET ROLE}. Otherwise it has no row.
+     */
     public String query() {
-      return "SELECT 1 FROM pg_locks JOIN pg_stat_activity USING (pid)"
+      String labelled = "query LIKE '%" + id + "%'";
+      return "SELECT "
+          + labelled
+          + " FROM pg_locks JOIN pg_stat_activity USING (pid)"
           + " WHERE datname = CURRENT_CATALOG AND mode = 'RowExclusiveLock'"
-          + " AND relation = to_regclass('holdfast_fence') AND query LIKE '%"
-          + id
-          + "%'";
+          + " AND relation = to_regclass('holdfast_fence') AND pid <> pg_backend_pid()"
+          + " AND ("
+          + labelled
+          + " OR usename = SESSION_USER AND COALESCE(state, 'disabled') = 'disabled')"
+          + " ORDER BY 1 DESC LIMIT 1";
+    }
+
+    /** Takes the result of {@link #query}. */
+    public static void warnIfHidden(boolean labelled, Grant grant) {
+      if (!labelled) {
+        warnOfUnchecked(grant, "it has had an error, and pg_stat_activity hides its session");
+      }
     }
   }
 
@@ -73,14 +88,6 @@ public final class SuspendedFence {
           grant.name());
     }
     return true;
-  }
-
-  /**
-   * Returns whether to repeat the suspended transaction's fence. Except on PostgreSQL, a deadlock
-   * or DDL releases it, and the connection goes on in a new transaction.
-   */
-  public static boolean needsRepeat(String product, Location suspended, Location current) {
-    return !product.equals("PostgreSQL") && suspended.equals(current);
   }
 
   public static void warnOfUnchecked(Grant grant, String cause) {

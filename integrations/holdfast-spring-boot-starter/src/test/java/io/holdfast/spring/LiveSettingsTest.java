@@ -328,6 +328,12 @@ class LiveSettingsTest {
     private volatile boolean enabled;
 
     private volatile int days;
+    private volatile int hours;
+
+    @PostConstruct
+    void derive() {
+      hours = 24 * days;
+    }
 
     public int getDays() {
       return days;
@@ -375,7 +381,7 @@ class LiveSettingsTest {
         Applications.await("the override", () -> audit.getDays() == days);
       }
       writer.rollBack(good);
-      Applications.await("the default", () -> audit.getDays() == 0);
+      Applications.await("the default", () -> audit.getDays() == 0 && audit.hours == 0);
       awaitRestartKeys();
     }
   }

@@ -20,6 +20,8 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the changed keys that a properties bean has not followed: it has the same value as before
@@ -98,7 +100,11 @@ final class UnappliedKeys {
     }
     try {
       refresh.run();
-      before.stream().filter(old -> deleted.contains(old.key)).forEach(this::restoreDefault);
+      var reinitialize = new TreeSet<String>();
+      before.stream()
+          .filter(old -> deleted.contains(old.key))
+          .forEach(old -> restoreDefault(old, reinitialize));
+      reinitialize.forEach(this::rebind);
     } finally {
       report.accept(compare(before, changed));
     }
@@ -108,7 +114,7 @@ final class UnappliedKeys {
    * Spring Cloud 5.1 gives a deleted key its default, and 4.3 keeps the last value. Only a single
    * value is restored, and only where the class itself shows the default.
    */
-  private void restoreDefault(Value old) {
+  private void restoreDefault(Value old, Set<String> reinitialize) {
     Target target = old.target;
     Object bean = bean(target);
     if (bean == null || target.fromFactory() || !beans.containsBean(REBINDER) || !isOutdated(old)) {
@@ -123,10 +129,21 @@ final class UnappliedKeys {
           && !isContainer(value)) {
         new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
             .bind(target.prefix(), Bindable.ofInstance(bean));
+        if (Defaults.isUnset(value)
+            && Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()))) {
+          reinitialize.add(target.bean());
+        }
       }
     } catch (RuntimeException e) {
       log.debug("Cannot restore the default of '{}' in bean '{}'", old.key, target.bean(), e);
     }
+  }
+
+  /** The refresh initialized the bean with the override, from which it may have derived values. */
+  private void rebind(String bean) {
+    Object rebinder = beans.getBean(REBINDER);
+    ReflectionUtils.invokeMethod(
+        ClassUtils.getMethod(rebinder.getClass(), "rebind", String.class), rebinder, bean);
   }
 
   private static boolean isContainer(Object value) {

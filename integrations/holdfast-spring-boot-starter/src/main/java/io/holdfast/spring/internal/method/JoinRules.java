@@ -49,9 +49,13 @@ record JoinRules(
     return State.JOINS_AT_FIRST_CALL;
   }
 
-  /** Returns the leader-only methods that this instance schedules. */
-  List<Method> scheduled() {
-    return methods.leaderOnlyOfCreatedBeans().stream().filter(this::isScheduledHere).toList();
+  /** Returns the names of the leader-only methods that this instance schedules. */
+  List<String> scheduled() {
+    return methods.leaderOnlyOfCreatedBeans().stream()
+        .filter(each -> isScheduledHere(each.getValue()))
+        .map(each -> SkippedSchedules.name(each.getKey(), each.getValue()))
+        .distinct()
+        .toList();
   }
 
   String electionName() {

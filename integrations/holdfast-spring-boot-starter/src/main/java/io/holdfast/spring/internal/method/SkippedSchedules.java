@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ClassUtils;
 
 /** Warns a follower of each scheduled method that its leader does not schedule. Thread-safe. */
 final class SkippedSchedules {
@@ -24,9 +27,9 @@ final class SkippedSchedules {
   private final Map<String, Long> nextCheck = new ConcurrentHashMap<>();
   private final Map<String, String> reportedLeader = new ConcurrentHashMap<>();
 
-  SkippedSchedules(Election election, List<Method> scheduled) {
+  SkippedSchedules(Election election, List<String> scheduled) {
     this.election = election;
-    this.scheduled = scheduled.stream().map(SkippedSchedules::name).distinct().toList();
+    this.scheduled = scheduled;
     this.scheduled.forEach(name -> nextCheck.put(name, System.nanoTime()));
   }
 
@@ -36,8 +39,9 @@ final class SkippedSchedules {
   }
 
   /** Does not wait. If the leader cannot be read, a later call tries again. */
-  void skipped(Method method) {
-    String name = name(method);
+  void skipped(MethodInvocation call) {
+    Object bean = call.getThis();
+    String name = bean == null ? "" : name(AopUtils.getTargetClass(bean), call.getMethod());
     Long due = nextCheck.get(name);
     long now = System.nanoTime();
     if (due != null
@@ -61,7 +65,7 @@ final class SkippedSchedules {
     }
   }
 
-  private static String name(Method method) {
-    return method.getDeclaringClass().getName() + "." + method.getName();
+  static String name(Class<?> bean, Method method) {
+    return ClassUtils.getUserClass(bean).getName() + "." + method.getName();
   }
 }

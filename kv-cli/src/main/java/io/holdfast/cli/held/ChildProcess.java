@@ -63,7 +63,7 @@ public final class ChildProcess {
 
   /** Stops the command while its lock is held, as {@link StopSignals} decides, and waits for it. */
   void stop(Duration timeout) throws InterruptedException {
-    signals.begin(timeout, TerminalInterrupt.hasReached(process.toHandle()));
+    signals.begin(timeout, TerminalInterrupt.hasReached(process.toHandle(), tree));
     while (hasProcesses()) {
       if (!signals.advance()) {
         announceKill(timeout, "; --stop-timeout allows more time");

@@ -76,12 +76,17 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
 
   @Override
   public boolean handlesSigterm(ProcessHandle handle) {
+    return mayHaveInMask(handle, "Sig(Cgt|Blk)", SIGTERM);
+  }
+
+  /** Returns true if one of the named signal masks has the signal, or if that is unknown. */
+  static boolean mayHaveInMask(ProcessHandle handle, String masks, int signal) {
     try {
       return Files.readAllLines(
               PROCESSES.resolve(handle.pid() + "/status"), StandardCharsets.ISO_8859_1)
           .stream()
-          .filter(line -> line.matches("Sig(Cgt|Blk):.*"))
-          .anyMatch(line -> new BigInteger(line.substring(7).strip(), 16).testBit(SIGTERM - 1));
+          .filter(line -> line.matches(masks + ":.*"))
+          .anyMatch(line -> new BigInteger(line.substring(7).strip(), 16).testBit(signal - 1));
     } catch (IOException goneOrNoProc) {
       return handle.isAlive();
     }

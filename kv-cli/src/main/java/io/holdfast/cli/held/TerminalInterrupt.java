@@ -8,12 +8,25 @@ import java.util.Optional;
 
 /** Ctrl-C, for which a terminal sends SIGINT to every process of its foreground group. */
 final class TerminalInterrupt {
+  private static final int SIGINT = 2;
+
   private TerminalInterrupt() {}
 
-  /** Returns whether Ctrl-C is stopping this JVM, and has reached {@code command} too. */
-  static boolean hasReached(ProcessHandle command) {
+  /**
+   * Returns whether Ctrl-C is stopping this JVM, and has reached {@code command} and all its
+   * processes too. Programs such as {@code timeout} leave the group.
+   */
+  static boolean hasReached(ProcessHandle command, ProcessTree tree) {
     Optional<String> group = foregroundGroup(ProcessHandle.current());
-    return group.isPresent() && group.equals(foregroundGroup(command)) && isHandlingSigint();
+    return group.isPresent()
+        && isHandlingSigint()
+        && !ignoresSigint(command)
+        && tree.running().stream()
+            .allMatch(each -> group.equals(foregroundGroup(each)) || !each.isAlive());
+  }
+
+  private static boolean ignoresSigint(ProcessHandle process) {
+    return ProcessTree.mayHaveInMask(process, "SigIgn", SIGINT);
   }
 
   /** The JDK's handler thread waits for the shutdown hooks, and only its name tells the signal. */

@@ -361,9 +361,22 @@ class LockCommandIT {
   @ParameterizedTest
   @ValueSource(strings = {"lock", "elect"})
   void shouldLetTheCleanupFinishAfterCtrlC(String command) throws Exception {
-    Files.writeString(
-        directory.resolve("job"),
-        "trap 'sleep 1 && touch cleaned; exit' INT; sleep 50 & echo $!; wait");
+    assertCleanupAfterCtrlC(
+        command, "trap 'sleep 1 && touch cleaned; exit' INT; sleep 50 & echo $!; wait");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "trap '' INT; sleep 50 & echo $!; wait",
+        "trap : INT; timeout 50 sh -c 'echo $$; exec sleep 50'"
+      })
+  void shouldSendSigtermAtOnceIfCtrlCDoesNotReachTheWork(String work) throws Exception {
+    assertCleanupAfterCtrlC("lock", "trap ': >cleaned; exit' TERM; " + work);
+  }
+
+  private void assertCleanupAfterCtrlC(String command, String job) throws Exception {
+    Files.writeString(directory.resolve("job"), job);
     Process terminal =
         shell(
             "H=\"$0\" exec env --default-signal=INT script -qec 'exec \"$H\" "

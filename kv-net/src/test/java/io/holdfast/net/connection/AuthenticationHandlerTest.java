@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -82,8 +83,10 @@ class AuthenticationHandlerTest {
     var busy = new CountDownLatch(threads);
     for (int i = 1; i <= threads; i++) {
       var from = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) i});
+      // Logins with one password would share a check.
+      String password = UUID.randomUUID().toString();
       var login =
-          new Login("hashed", "x" + i, "", "", "", false, "nonce-of-15-abc", from, List.of());
+          new Login("hashed", password, "", "", "", false, "nonce-of-15-abc", from, List.of());
       gate.check(
           login,
           () -> {

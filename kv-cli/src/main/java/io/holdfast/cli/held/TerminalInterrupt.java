@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Ctrl-C, for which a terminal sends SIGINT to every process of its foreground group. */
 final class TerminalInterrupt {
   private static final int SIGINT = 2;
+  private static final int SIGQUIT = 3;
 
   private TerminalInterrupt() {}
 
@@ -22,7 +23,18 @@ final class TerminalInterrupt {
         && isHandlingSigint()
         && !ignoresSigint(command)
         && tree.running().stream()
-            .allMatch(each -> group.equals(foregroundGroup(each)) || !each.isAlive());
+            .allMatch(
+                each ->
+                    (group.equals(foregroundGroup(each)) && !needsSigterm(each, tree))
+                        || !each.isAlive());
+  }
+
+  /**
+   * A shell makes its background jobs ignore SIGQUIT too, and a plain one has nothing to clean up.
+   */
+  private static boolean needsSigterm(ProcessHandle process, ProcessTree tree) {
+    return ignoresSigint(process)
+        && (tree.handlesSigterm(process) || !ProcessTree.mayHaveInMask(process, "SigIgn", SIGQUIT));
   }
 
   private static boolean ignoresSigint(ProcessHandle process) {

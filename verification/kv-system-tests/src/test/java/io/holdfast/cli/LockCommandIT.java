@@ -369,6 +369,7 @@ class LockCommandIT {
   @ValueSource(
       strings = {
         "trap '' INT; sleep 50 & echo $!; wait",
+        "trap : INT; env --ignore-signal=INT sh -c 'echo $$; exec sleep 50'",
         "trap : INT; timeout 50 sh -c 'echo $$; exec sleep 50'"
       })
   void shouldSendSigtermAtOnceIfCtrlCDoesNotReachTheWork(String work) throws Exception {

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigWriter;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -329,9 +331,13 @@ class LiveSettingsTest {
 
     private volatile int days;
     private volatile int hours;
+    private volatile boolean needsDays;
 
     @PostConstruct
     void derive() {
+      if (needsDays && days == 0) {
+        throw new IllegalStateException("no days");
+      }
       hours = 24 * days;
     }
 
@@ -383,6 +389,23 @@ class LiveSettingsTest {
       writer.rollBack(good);
       Applications.await("the default", () -> audit.getDays() == 0 && audit.hours == 0);
       awaitRestartKeys();
+    }
+  }
+
+  @Test
+  void shouldKeepAndReportAnOverrideIfTheBeanRejectsItsDefault() throws Exception {
+    assumeTrue(SpringBootVersion.getVersion().startsWith("3."), "Spring Cloud 5.1 restores it");
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var context = start(InitializedAndRebinding.class)) {
+      Audit audit = context.getBean(Audit.class);
+      writer.edit().put("audit.days", 7).commit();
+      Applications.await("the override", () -> audit.hours == 7 * 24);
+      audit.needsDays = true;
+
+      writer.rollBack(good);
+
+      awaitRestartKeys("audit.days");
+      assertEquals(7, audit.getDays());
     }
   }
 

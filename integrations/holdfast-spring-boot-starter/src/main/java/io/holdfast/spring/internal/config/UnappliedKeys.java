@@ -8,20 +8,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the changed keys that a properties bean has not followed: it has the same value as before
@@ -99,51 +100,80 @@ final class UnappliedKeys {
       }
     }
     try {
-      refresh.run();
-      var reinitialize = new TreeSet<String>();
-      before.stream()
-          .filter(old -> deleted.contains(old.key))
-          .forEach(old -> restoreDefault(old, reinitialize));
-      reinitialize.forEach(this::rebind);
+      List<Value> removed = before.stream().filter(old -> deleted.contains(old.key)).toList();
+      refreshWithDefaults(removed, refresh);
     } finally {
       report.accept(compare(before, changed));
     }
   }
 
   /**
-   * Spring Cloud 5.1 gives a deleted key its default, and 4.3 keeps the last value. Only a single
-   * value is restored, and only where the class itself shows the default.
+   * The refresh initializes a bean again, which may derive other values from a default, or reject
+   * it.
    */
-  private void restoreDefault(Value old, Set<String> reinitialize) {
+  private void refreshWithDefaults(List<Value> removed, Runnable refresh) {
+    var overrides = new HashMap<Value, Object>();
+    for (Value old : removed) {
+      if (overridden.containsKey(Map.entry(old.target, old.key)) && isInitialized(old.target)) {
+        restoreDefault(old, Defaults::isUnset).ifPresent(override -> overrides.put(old, override));
+      }
+    }
+    refreshOrKeep(overrides, refresh);
+    removed.forEach(old -> restoreDefault(old, value -> true));
+  }
+
+  /** Gives a bean that rejects its defaults the overrides back, and refreshes the others. */
+  private void refreshOrKeep(Map<Value, Object> overrides, Runnable refresh) {
+    try {
+      refresh.run();
+    } catch (BeanCreationException e) {
+      List<Value> rejected =
+          overrides.keySet().stream()
+              .filter(old -> old.target.bean().equals(e.getBeanName()))
+              .toList();
+      if (rejected.isEmpty()) {
+        throw e;
+      }
+      for (Value old : rejected) {
+        overridden.remove(Map.entry(old.target, old.key));
+        set(old, Objects.requireNonNull(overrides.remove(old)));
+      }
+      refreshOrKeep(overrides, refresh);
+    }
+  }
+
+  /**
+   * Spring Cloud 5.1 gives a deleted key its default, and 4.3 keeps the last value. Only a single
+   * value is restored, and only where the class itself shows the default. Returns the value that it
+   * replaced.
+   */
+  private Optional<Object> restoreDefault(Value old, Predicate<Object> wanted) {
     Target target = old.target;
     Object bean = bean(target);
     if (bean == null || target.fromFactory() || !beans.containsBean(REBINDER) || !isOutdated(old)) {
-      return;
+      return Optional.empty();
     }
     try {
       Object fresh = check.freshInstance(target);
       Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key);
       if (value != null
+          && wanted.test(value)
           && !isUncertain(target, old.key, value)
           && !LIST_ELEMENT.matcher(old.key).find()
           && !isContainer(value)) {
-        new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
-            .bind(target.prefix(), Bindable.ofInstance(bean));
-        if (Defaults.isUnset(value)
-            && Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()))) {
-          reinitialize.add(target.bean());
-        }
+        Object override = PropertyReader.value(bean, target.prefix(), old.key);
+        set(old, value);
+        return Optional.ofNullable(override);
       }
     } catch (RuntimeException e) {
       log.debug("Cannot restore the default of '{}' in bean '{}'", old.key, target.bean(), e);
     }
+    return Optional.empty();
   }
 
-  /** The refresh initialized the bean with the override, from which it may have derived values. */
-  private void rebind(String bean) {
-    Object rebinder = beans.getBean(REBINDER);
-    ReflectionUtils.invokeMethod(
-        ClassUtils.getMethod(rebinder.getClass(), "rebind", String.class), rebinder, bean);
+  private void set(Value old, Object value) {
+    new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
+        .bind(old.target.prefix(), Bindable.ofInstance(beans.getBean(old.target.bean())));
   }
 
   private static boolean isContainer(Object value) {
@@ -198,7 +228,11 @@ final class UnappliedKeys {
   private boolean isUncertain(Target target, String key, Object value) {
     return Defaults.isUnset(value)
         && !value.equals(overridden.get(Map.entry(target, key)))
-        && Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()));
+        && isInitialized(target);
+  }
+
+  private boolean isInitialized(Target target) {
+    return Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()));
   }
 
   /** Returns null for a bean that reads the new values when it is created. */

@@ -301,6 +301,38 @@ class SuspendedFenceTest {
     assertTrue(hasRow(Bank.SQL));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "JDBC, TRANSACTION READ ONLY",
+    "R2DBC, TRANSACTION READ ONLY",
+    "JDBC, LOCAL ROLE pg_monitor",
+    "R2DBC, LOCAL ROLE pg_monitor"
+  })
+  void shouldRelyOnATransactionThatHasGivenUpItsRights(Access access, String setting) {
+    assumeFalse(Bank.H2 || Bank.MYSQL);
+
+    outer(access, execute(access, "SET " + setting).then(inner(access, Mono.empty()))).block();
+
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldNotTakeAnIdleConnectionForABusyOne() {
+    assumeTrue(Bank.MYSQL, "the commit stands for DDL, which commits only there");
+    Access access = Access.R2DBC;
+    String forget = "DELETE FROM holdfast_fence WHERE resource = '" + name + "'";
+    for (int i = 0; i < 40; i++) {
+      outer(
+              access,
+              execute(access, forget)
+                  .then(execute(access, "COMMIT"))
+                  .then(inner(access, Mono.empty())))
+          .block();
+
+      assertTrue(hasRow(Bank.SQL), "round " + i);
+    }
+  }
+
   @Test
   void shouldFenceTheDatabaseOfEachTenant() {
     var next =

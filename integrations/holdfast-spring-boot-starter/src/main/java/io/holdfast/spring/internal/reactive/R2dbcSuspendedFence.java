@@ -12,7 +12,6 @@ import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.Wrapped;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.springframework.r2dbc.connection.ConnectionHolder;
@@ -26,7 +25,10 @@ final class R2dbcSuspendedFence {
   /** A query waits behind an unread result, whose reader may wait for the current transaction. */
   private static final Duration ANSWER_WAIT = Duration.ofSeconds(1);
 
-  private final LockSearch search = new LockSearch(UUID.randomUUID());
+  private static final Duration IDLE_POLL = Duration.ofMillis(2);
+  private static final int IDLE_POLLS = 100;
+
+  private final LockSearch search = new LockSearch();
   private final GuardedTransaction transaction;
   private final Connection connection;
   private final DatabaseClient suspended;
@@ -38,6 +40,7 @@ final class R2dbcSuspendedFence {
   private CompletableFuture<?> query = CompletableFuture.completedFuture(null);
 
   private Mono<Location> answer = Mono.empty();
+  private volatile boolean wasBusy;
 
   R2dbcSuspendedFence(TakenFence fence, ConnectionFactory database, Grant grant) {
     this.connection = ((ConnectionHolder) fence.connection).getConnection();
@@ -57,7 +60,9 @@ final class R2dbcSuspendedFence {
     return check(there -> locate(current).flatMap(here -> compare(there, here)))
         .delayUntil(
             protects ->
-                protects ? ContextTransactions.register(new CommitCheck(this)) : Mono.empty())
+                protects && !search.wasHidden()
+                    ? ContextTransactions.register(new CommitCheck(this))
+                    : Mono.empty())
         .doOnNext(protects -> grant.check());
   }
 
@@ -78,19 +83,32 @@ final class R2dbcSuspendedFence {
                 relies ->
                     SuspendedFence.warnOfUnchecked(
                         grant, "it is still reading a result or does not answer"));
-    return Mono.defer(this::ask)
+    return awaitIdle()
+        .then(Mono.defer(this::ask))
         .map(ifAlive)
         .onErrorResume(failure -> Mono.just(isLockedDespite(failure)))
         .defaultIfEmpty(ifSilent)
         .flatMap(next -> next);
   }
 
+  /**
+   * MariaDB's driver still looks busy just after a result has ended. Waits once for each result.
+   */
+  private Mono<Void> awaitIdle() {
+    return Mono.fromSupplier(() -> wasBusy || !mayMixResults())
+        .filter(done -> done)
+        .repeatWhenEmpty(
+            attempts -> attempts.take(IDLE_POLLS).concatMap(attempt -> Mono.delay(IDLE_POLL)))
+        .then();
+  }
+
   /** Sends one query at a time, so that a long result delays only the first transaction. */
   private synchronized Mono<Location> ask() {
-    if (query.isDone() && mayMixResults()) {
-      return Mono.empty();
-    }
     if (query.isDone()) {
+      wasBusy = mayMixResults();
+      if (wasBusy) {
+        return Mono.empty();
+      }
       CompletableFuture<Location> sent = locate(suspended).toFuture();
       query = sent;
       answer = Mono.fromFuture(sent, true).timeout(ANSWER_WAIT, Mono.empty()).cache();
@@ -115,7 +133,7 @@ final class R2dbcSuspendedFence {
           .then()
           .onErrorComplete()
           .then(current.sql(search.query()).map(row -> Boolean.TRUE.equals(row.get(0))).one())
-          .doOnNext(labelled -> LockSearch.warnIfHidden(labelled, grant))
+          .doOnNext(labelled -> search.found(labelled, grant))
           .hasElement();
     }
     transaction.endedByDatabase(SuspendedFence.ended(grant, failure));

@@ -38,6 +38,12 @@ record R2dbcTransactionFence(
   private static final String UPDATE =
       "UPDATE holdfast_fence SET fence = :token WHERE resource = :resource";
 
+  /** A transaction may have given up its rights since its fence, and an error would abort it. */
+  private static final String MAY_WRITE =
+      "SELECT 1 WHERE CURRENT_USER = SESSION_USER"
+          + " AND current_setting('transaction_read_only') = 'off'"
+          + " AND has_table_privilege(to_regclass('holdfast_fence'), 'UPDATE')";
+
   /** Other databases would need their own way to limit the wait. */
   static boolean supports(String product) {
     return MySql.is(product) || product.equals("PostgreSQL") || product.equals("H2");
@@ -97,6 +103,12 @@ record R2dbcTransactionFence(
 
   /** Locks the row of an earlier fence again, and writes only if it has lost the token. */
   Mono<Void> repeat() {
+    return product.equals("PostgreSQL")
+        ? client.sql(MAY_WRITE).fetch().first().flatMap(may -> lockAgain())
+        : lockAgain();
+  }
+
+  private Mono<Void> lockAgain() {
     String row = grant.rows.isDefault() ? grant.rows.name() : grant.rows.own();
     // On PostgreSQL, only the write limits its wait for a rival.
     String lock = product.equals("PostgreSQL") ? " FOR UPDATE SKIP LOCKED" : " FOR UPDATE";

@@ -37,11 +37,23 @@ public final class BusyConnections {
                 "lockedFor")
             != null;
       }
+      return driver.startsWith("MySQL") && discardsStreamedResults(connection);
     } catch (ReflectiveOperationException | SQLException | RuntimeException unknown) {
       return borrowed;
     }
-    // Without this setting, MySQL's driver refuses the statement and keeps its result.
-    return String.valueOf(database.getURL()).contains("clobberStreamingResults=true");
+  }
+
+  /** Without this setting, MySQL's driver refuses a statement and keeps its result. */
+  private static boolean discardsStreamedResults(Connection connection)
+      throws ReflectiveOperationException, SQLException {
+    Object driver = unwrap(connection, "com.mysql.cj.jdbc.JdbcConnection");
+    Object settings = driver.getClass().getMethod("getPropertySet").invoke(driver);
+    Object setting =
+        settings
+            .getClass()
+            .getMethod("getBooleanProperty", String.class)
+            .invoke(settings, "clobberStreamingResults");
+    return Boolean.TRUE.equals(setting.getClass().getMethod("getValue").invoke(setting));
   }
 
   /** MariaDB's R2DBC driver can mix a query's row into an earlier result that is being read. */

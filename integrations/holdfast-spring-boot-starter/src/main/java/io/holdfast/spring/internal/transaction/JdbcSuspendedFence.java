@@ -8,7 +8,6 @@ import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.UUID;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 
 /** Checks the fence of a suspended JDBC transaction for the transaction of {@code current}. */
@@ -27,7 +26,9 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
       return false;
     }
     grant.check();
-    transaction.checkBeforeCommit(this);
+    if (!search().wasHidden()) {
+      transaction.checkBeforeCommit(this);
+    }
     return true;
   }
 
@@ -103,11 +104,15 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
       fence.transaction.endedByDatabase(SuspendedFence.ended(grant, failure));
       return false;
     }
-    LockSearch search = fence.check(LockSearch.class, taken -> new LockSearch(UUID.randomUUID()));
+    LockSearch search = search();
     var unused = firstValue(holder().getConnection(), search.label());
     Optional<Boolean> found = firstValue(current, search.query());
-    found.ifPresent(labelled -> LockSearch.warnIfHidden(labelled, grant));
+    found.ifPresent(labelled -> search.found(labelled, grant));
     return found.isPresent();
+  }
+
+  private LockSearch search() {
+    return fence.check(LockSearch.class, taken -> new LockSearch());
   }
 
   private ConnectionHolder holder() {

@@ -42,7 +42,10 @@ public final class SuspendedFence {
    * The statements that tell whether a transaction on PostgreSQL still locks the fence table after
    * an error. It does if it has set a savepoint since, but it answers no query in either case.
    */
-  public record LockSearch(UUID id) {
+  public static final class LockSearch {
+    private final UUID id = UUID.randomUUID();
+    private volatile boolean hidden;
+
     /** Fails in that transaction, but labels its session. */
     public String label() {
       return "SELECT 1 /* " + id + " */";
@@ -66,10 +69,16 @@ public final class SuspendedFence {
     }
 
     /** Takes the result of {@link #query}. */
-    public static void warnIfHidden(boolean labelled, Grant grant) {
-      if (!labelled) {
+    public void found(boolean labelled, Grant grant) {
+      hidden = !labelled;
+      if (hidden) {
         warnOfUnchecked(grant, "it has had an error, and pg_stat_activity hides its session");
       }
+    }
+
+    /** Returns whether the last match may have been another session, whose end means nothing. */
+    public boolean wasHidden() {
+      return hidden;
     }
   }
 

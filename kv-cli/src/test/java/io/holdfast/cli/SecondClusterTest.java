@@ -13,6 +13,7 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.OwnAddress;
+import io.holdfast.testkit.internal.FaultProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,25 @@ class SecondClusterTest {
     nodes.get("n2").halt();
     start("n1", all);
     awaitServing("n1");
+  }
+
+  @Test
+  void shouldRefuseARestoreIfTheFirstInquiryTimesOut() throws Exception {
+    startAll();
+    lose("n1");
+    restore();
+    try (var proxy = new FaultProxy(all.get("n2"))) {
+      proxy.hold();
+      var list =
+          Map.of(
+              "n1", all.get("n1"), "n2", proxy.address(), "n3", OwnAddress.choose().free(1).get(0));
+      var refusal = CompletableFuture.runAsync(() -> assertRefused("n1", list));
+
+      Eventually.until(LONG, "a second inquiry", () -> proxy.connections() > 1);
+      proxy.heal();
+
+      refusal.get();
+    }
   }
 
   @Test

@@ -8,6 +8,8 @@ import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NettyLink;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -35,9 +37,15 @@ final class Callers implements Belonging {
   static Callers await(ClusterOptions cluster, @Nullable LinkTls tls) throws InterruptedException {
     var callers = new Callers();
     var book = new AddressBook(cluster.nodes(), Roster.founding(cluster.nodes()));
-    NettyLink link =
-        PeerLinks.open(cluster, tls, FIRST, PeerListenAddress.of(cluster), book, callers);
+    InetSocketAddress address = PeerListenAddress.of(cluster);
+    NettyLink link = PeerLinks.open(cluster, tls, FIRST, address, book, callers);
     try {
+      // The time counts only once this node has shown that it can answer.
+      var own =
+          address.getAddress().isAnyLocalAddress()
+              ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort())
+              : address;
+      var unused = FirstInquiry.send(link, own).join();
       Thread.sleep(LISTEN.toMillis());
     } finally {
       link.close();

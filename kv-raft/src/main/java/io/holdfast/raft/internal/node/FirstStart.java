@@ -103,9 +103,9 @@ public final class FirstStart {
 
   /** A majority without a leader is about to elect one, and a minority is about to lose its own. */
   private void checkRestored() throws InterruptedException {
+    List<PeerView> views = expecting();
     long end = System.nanoTime() + ELECTIONS * cluster.electionTimeout().toNanos();
     while (true) {
-      List<PeerView> views = expecting();
       PeerView led = views.stream().filter(view -> view.leader() != 0).findFirst().orElse(null);
       boolean late = System.nanoTime() - end >= 0;
       if (led != null && (late || isMajority(led, views))) {
@@ -115,11 +115,16 @@ public final class FirstStart {
                     + " cluster heal %3$s'; to replace its data, first stop all of its nodes")
                 .formatted(folder, led.describe(), cluster.self()));
       }
-      if (late || (led == null && views.stream().noneMatch(view -> isMajority(view, views)))) {
+      if (late || (led == null && !hasMajority(views))) {
         return;
       }
       Thread.sleep(RETRY_MILLIS);
+      views = expecting();
     }
+  }
+
+  private static boolean hasMajority(List<PeerView> views) {
+    return views.stream().anyMatch(view -> isMajority(view, views));
   }
 
   private static boolean isMajority(PeerView of, List<PeerView> views) {
@@ -146,7 +151,7 @@ public final class FirstStart {
       var answers =
           configured.nodes().stream()
               .filter(node -> !node.equals(self))
-              .map(node -> link.inquire(node.unresolved(), Introduction.QUESTION))
+              .map(node -> FirstInquiry.send(link, node.unresolved()))
               .toList();
       return answers.stream()
           .map(CompletableFuture::join)

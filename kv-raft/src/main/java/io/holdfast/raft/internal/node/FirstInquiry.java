@@ -1,0 +1,39 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.NettyLink;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Asks a node to introduce itself, from a JVM that has only just started. With little processor
+ * time, loading classes can use up the timeout, which must not pass for the other node's silence.
+ */
+final class FirstInquiry {
+  private static final int ATTEMPTS = 3;
+
+  /** No timeout is shorter, so an earlier end is a refused connection or an empty answer. */
+  private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(1);
+
+  private FirstInquiry() {}
+
+  /** Completes with the response, or with an empty string. */
+  static CompletableFuture<String> send(NettyLink link, InetSocketAddress address) {
+    return send(link, address, ATTEMPTS);
+  }
+
+  private static CompletableFuture<String> send(
+      NettyLink link, InetSocketAddress address, int attempts) {
+    long start = System.nanoTime();
+    return link.inquire(address, Introduction.QUESTION)
+        .thenCompose(
+            text -> {
+              boolean timedOut =
+                  text.isEmpty() && System.nanoTime() - start >= SHORTEST_TIMEOUT.toNanos();
+              return timedOut && attempts > 1
+                  ? send(link, address, attempts - 1)
+                  : CompletableFuture.completedFuture(text);
+            });
+  }
+}

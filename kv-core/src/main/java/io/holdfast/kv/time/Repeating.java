@@ -1,6 +1,5 @@
 package io.holdfast.kv.time;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 
@@ -47,7 +46,6 @@ public final class Repeating implements AutoCloseable {
   }
 
   /** Like {@link #start}, with a second timer that resumes the task after the heap was full. */
-  @Internal
   public synchronized void startWithRecovery() {
     if (!closed) {
       // Scheduling a run needs memory, which a periodic timer does not.

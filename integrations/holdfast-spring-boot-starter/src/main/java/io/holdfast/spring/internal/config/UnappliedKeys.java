@@ -16,13 +16,14 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
-import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the changed keys that a properties bean has not followed: it has the same value as before
@@ -101,7 +102,9 @@ final class UnappliedKeys {
     }
     try {
       List<Value> removed = before.stream().filter(old -> deleted.contains(old.key)).toList();
-      refreshWithDefaults(removed, refresh);
+      check.targets().forEach(target -> restoreBeforeInitialization(target, removed));
+      refresh.run();
+      removed.forEach(old -> restoreDefault(old, value -> true));
     } finally {
       report.accept(compare(before, changed));
     }
@@ -111,34 +114,33 @@ final class UnappliedKeys {
    * The refresh initializes a bean again, which may derive other values from a default, or reject
    * it.
    */
-  private void refreshWithDefaults(List<Value> removed, Runnable refresh) {
+  private void restoreBeforeInitialization(Target target, List<Value> removed) {
     var overrides = new HashMap<Value, Object>();
     for (Value old : removed) {
-      if (overridden.containsKey(Map.entry(old.target, old.key)) && isInitialized(old.target)) {
+      if (old.target.equals(target)
+          && overridden.containsKey(Map.entry(target, old.key))
+          && isInitialized(target)) {
         restoreDefault(old, Defaults::isUnset).ifPresent(override -> overrides.put(old, override));
       }
     }
-    refreshOrKeep(overrides, refresh);
-    removed.forEach(old -> restoreDefault(old, value -> true));
+    if (!overrides.isEmpty() && !tryRebind(target)) {
+      overrides.keySet().forEach(old -> overridden.remove(Map.entry(target, old.key)));
+      overrides.forEach(this::set);
+    }
   }
 
-  /** Gives a bean that rejects its defaults the overrides back, and refreshes the others. */
-  private void refreshOrKeep(Map<Value, Object> overrides, Runnable refresh) {
+  /** In the refresh, one bean's failure would keep the others from being bound. */
+  private boolean tryRebind(Target target) {
+    Object rebinder = beans.getBean(REBINDER);
     try {
-      refresh.run();
-    } catch (BeanCreationException e) {
-      List<Value> rejected =
-          overrides.keySet().stream()
-              .filter(old -> old.target.bean().equals(e.getBeanName()))
-              .toList();
-      if (rejected.isEmpty()) {
-        throw e;
-      }
-      for (Value old : rejected) {
-        overridden.remove(Map.entry(old.target, old.key));
-        set(old, Objects.requireNonNull(overrides.remove(old)));
-      }
-      refreshOrKeep(overrides, refresh);
+      ReflectionUtils.invokeMethod(
+          ClassUtils.getMethod(rebinder.getClass(), "rebind", String.class),
+          rebinder,
+          target.bean());
+      return true;
+    } catch (RuntimeException e) {
+      log.debug("Bean '{}' rejects its defaults", target.bean(), e);
+      return false;
     }
   }
 

@@ -14,6 +14,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -331,6 +333,8 @@ class LiveSettingsTest {
 
     private volatile int days;
     private volatile int hours;
+    private volatile int hoursPerDay = 24;
+    private volatile String summary;
     private volatile boolean needsDays;
 
     @PostConstruct
@@ -338,7 +342,16 @@ class LiveSettingsTest {
       if (needsDays && days == 0) {
         throw new IllegalStateException("no days");
       }
-      hours = 24 * days;
+      hours = hoursPerDay * days;
+      summary = days + " x " + hoursPerDay;
+    }
+
+    public int getHoursPerDay() {
+      return hoursPerDay;
+    }
+
+    public void setHoursPerDay(int hoursPerDay) {
+      this.hoursPerDay = hoursPerDay;
     }
 
     public int getDays() {
@@ -371,7 +384,31 @@ class LiveSettingsTest {
     }
   }
 
-  @EnableConfigurationProperties({Export.class, Audit.class, Retry.class})
+  @ConfigurationProperties("poller")
+  static class Poller {
+    private final AtomicInteger running = new AtomicInteger();
+    private volatile boolean on;
+
+    @PostConstruct
+    void start() {
+      running.addAndGet(on ? 1 : 0);
+    }
+
+    @PreDestroy
+    void stop() {
+      running.addAndGet(on ? -1 : 0);
+    }
+
+    public boolean isOn() {
+      return on;
+    }
+
+    public void setOn(boolean on) {
+      this.on = on;
+    }
+  }
+
+  @EnableConfigurationProperties({Export.class, Audit.class, Retry.class, Poller.class})
   static class Initialized {}
 
   @Import(Initialized.class)
@@ -383,12 +420,27 @@ class LiveSettingsTest {
     try (var context = start(InitializedAndRebinding.class)) {
       Audit audit = context.getBean(Audit.class);
       for (int days : List.of(7, 30)) {
-        writer.edit().put("audit.days", days).commit();
+        writer.edit().put("audit.days", days).put("audit.hours-per-day", 8).commit();
         Applications.await("the override", () -> audit.getDays() == days);
       }
       writer.rollBack(good);
-      Applications.await("the default", () -> audit.getDays() == 0 && audit.hours == 0);
+      Applications.await(
+          "the default", () -> audit.getDays() == 0 && audit.summary.equals("0 x 24"));
       awaitRestartKeys();
+    }
+  }
+
+  @Test
+  void shouldLetACleanupSeeTheOverrideThatItUndoes() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var context = start(InitializedAndRebinding.class, "poller.on=false")) {
+      Poller poller = context.getBean(Poller.class);
+      writer.edit().put("poller.on", true).commit();
+      Applications.await("the start", () -> poller.running.get() == 1);
+
+      writer.rollBack(good);
+
+      Applications.await("the stop", () -> !poller.isOn() && poller.running.get() == 0);
     }
   }
 

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.Aware;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -42,5 +44,14 @@ final class Defaults {
         || members.stream()
             .flatMap(member -> MergedAnnotations.from(member).stream())
             .anyMatch(annotation -> CALLBACKS.contains(annotation.getType().getSimpleName()));
+  }
+
+  /** Returns whether a refresh runs a cleanup, which must see the values that it has to undo. */
+  static boolean isDestroyed(Class<?> type) {
+    return DisposableBean.class.isAssignableFrom(type)
+        || AutoCloseable.class.isAssignableFrom(type)
+        || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+            .flatMap(method -> MergedAnnotations.from(method).stream())
+            .anyMatch(annotation -> annotation.getType().getSimpleName().equals("PreDestroy"));
   }
 }

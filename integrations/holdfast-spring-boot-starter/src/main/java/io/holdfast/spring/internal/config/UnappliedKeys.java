@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
@@ -72,7 +71,10 @@ final class UnappliedKeys {
         Object value =
             bean != null && known ? PropertyReader.value(bean, target.prefix(), key) : null;
         overridden.remove(Map.entry(target, key));
-        if (value != null && !isContainer(value) && Defaults.isUnset(value)) {
+        if (value != null
+            && !isContainer(value)
+            && Defaults.isUnset(value)
+            && !Defaults.isDestroyed(target.type())) {
           overridden.put(Map.entry(target, key), value);
         }
       }
@@ -104,7 +106,7 @@ final class UnappliedKeys {
       List<Value> removed = before.stream().filter(old -> deleted.contains(old.key)).toList();
       check.targets().forEach(target -> restoreBeforeInitialization(target, removed));
       refresh.run();
-      removed.forEach(old -> restoreDefault(old, value -> true));
+      removed.forEach(this::restoreDefault);
     } finally {
       report.accept(compare(before, changed));
     }
@@ -115,18 +117,22 @@ final class UnappliedKeys {
    * it.
    */
   private void restoreBeforeInitialization(Target target, List<Value> removed) {
-    var overrides = new HashMap<Value, Object>();
-    for (Value old : removed) {
-      if (old.target.equals(target)
-          && overridden.containsKey(Map.entry(target, old.key))
-          && isInitialized(target)) {
-        restoreDefault(old, Defaults::isUnset).ifPresent(override -> overrides.put(old, override));
-      }
+    List<Value> unbound =
+        removed.stream().filter(old -> old.target.equals(target) && !isBound(old)).toList();
+    if (unbound.stream().noneMatch(old -> overridden.containsKey(Map.entry(target, old.key)))
+        || !isInitialized(target)) {
+      return;
     }
+    var overrides = new HashMap<Value, Object>();
+    unbound.forEach(old -> restoreDefault(old).ifPresent(override -> overrides.put(old, override)));
     if (!overrides.isEmpty() && !tryRebind(target)) {
       overrides.keySet().forEach(old -> overridden.remove(Map.entry(target, old.key)));
       overrides.forEach(this::set);
     }
+  }
+
+  private boolean isBound(Value old) {
+    return check.boundValues(old.target).containsKey(ConfigurationPropertyName.adapt(old.key, '.'));
   }
 
   /** In the refresh, one bean's failure would keep the others from being bound. */
@@ -149,7 +155,7 @@ final class UnappliedKeys {
    * value is restored, and only where the class itself shows the default. Returns the value that it
    * replaced.
    */
-  private Optional<Object> restoreDefault(Value old, Predicate<Object> wanted) {
+  private Optional<Object> restoreDefault(Value old) {
     Target target = old.target;
     Object bean = bean(target);
     if (bean == null || target.fromFactory() || !beans.containsBean(REBINDER) || !isOutdated(old)) {
@@ -159,7 +165,6 @@ final class UnappliedKeys {
       Object fresh = check.freshInstance(target);
       Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key);
       if (value != null
-          && wanted.test(value)
           && !isUncertain(target, old.key, value)
           && !LIST_ELEMENT.matcher(old.key).find()
           && !isContainer(value)) {

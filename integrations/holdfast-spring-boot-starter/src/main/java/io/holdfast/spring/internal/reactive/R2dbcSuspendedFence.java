@@ -67,6 +67,7 @@ final class R2dbcSuspendedFence {
   }
 
   private Mono<Boolean> compare(Location there, Location here) {
+    search.reset();
     if (R2dbcTransactionFence.hasLeftTransaction(connection)) {
       return Mono.just(false);
     }

@@ -40,9 +40,10 @@ record R2dbcTransactionFence(
 
   /** A transaction may have given up its rights since its fence, and an error would abort it. */
   private static final String MAY_WRITE =
-      "SELECT 1 WHERE CURRENT_USER = SESSION_USER"
+      "SELECT 1 FROM pg_class WHERE oid = to_regclass('holdfast_fence')"
           + " AND current_setting('transaction_read_only') = 'off'"
-          + " AND has_table_privilege(to_regclass('holdfast_fence'), 'UPDATE')";
+          + " AND (CURRENT_USER = SESSION_USER OR NOT relrowsecurity)"
+          + " AND has_table_privilege(oid, 'SELECT') AND has_table_privilege(oid, 'UPDATE')";
 
   /** Other databases would need their own way to limit the wait. */
   static boolean supports(String product) {

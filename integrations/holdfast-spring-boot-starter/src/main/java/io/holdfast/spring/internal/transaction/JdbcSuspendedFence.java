@@ -40,6 +40,7 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
     } catch (SQLException e) {
       return isLockedDespite(e);
     }
+    search().reset();
     if (there.isEmpty()) {
       SuspendedFence.warnOfUnchecked(grant, "it may still be transferring rows");
       // On PostgreSQL, the driver would send statements for this too.

@@ -76,6 +76,11 @@ public final class SuspendedFence {
       }
     }
 
+    /** Call when the transaction answers again. */
+    public void reset() {
+      hidden = false;
+    }
+
     /** Returns whether the last match may have been another session, whose end means nothing. */
     public boolean wasHidden() {
       return hidden;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.internal.peer.Introduction;
 import io.holdfast.raft.link.NettyLink;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * time, loading classes can use up the timeout, which must not pass for the other node's silence.
  */
 final class FirstInquiry {
+  private static final Log log = Log.of(FirstInquiry.class);
   private static final int ATTEMPTS = 3;
 
   /** No timeout is shorter, so an earlier end is a refused connection or an empty answer. */
@@ -31,9 +33,14 @@ final class FirstInquiry {
             text -> {
               boolean timedOut =
                   text.isEmpty() && System.nanoTime() - start >= SHORTEST_TIMEOUT.toNanos();
-              return timedOut && attempts > 1
-                  ? send(link, address, attempts - 1)
-                  : CompletableFuture.completedFuture(text);
+              if (!timedOut || attempts == 1) {
+                return CompletableFuture.completedFuture(text);
+              }
+              log.info(
+                  "Checking for a running cluster: {}:{} has not answered, so asking again",
+                  address.getHostString(),
+                  address.getPort());
+              return send(link, address, attempts - 1);
             });
   }
 }

@@ -445,6 +445,22 @@ class LiveSettingsTest {
   }
 
   @Test
+  void shouldNotInitializeABeanWithOnlySomeOfItsDefaults() throws Exception {
+    assumeTrue(SpringBootVersion.getVersion().startsWith("3."), "Spring Cloud 5.1 restores them");
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var context = start(InitializedAndRebinding.class)) {
+      Audit audit = context.getBean(Audit.class);
+      writer.edit().put("audit.days", 7).put("audit.enabled", false).commit();
+      Applications.await("the override", () -> audit.hours == 7 * 24);
+
+      writer.rollBack(good);
+
+      awaitRestartKeys("audit.days", "audit.enabled");
+      assertEquals("7 x 24", audit.summary);
+    }
+  }
+
+  @Test
   void shouldKeepAndReportAnOverrideIfTheBeanRejectsItsDefault() throws Exception {
     assumeTrue(SpringBootVersion.getVersion().startsWith("3."), "Spring Cloud 5.1 restores it");
     long good = writer.edit().put("mail.port", 26).commit();

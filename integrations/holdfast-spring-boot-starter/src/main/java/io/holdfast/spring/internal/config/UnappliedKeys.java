@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -118,17 +119,29 @@ final class UnappliedKeys {
    */
   private void restoreBeforeInitialization(Target target, List<Value> removed) {
     List<Value> unbound =
-        removed.stream().filter(old -> old.target.equals(target) && !isBound(old)).toList();
+        removed.stream()
+            .filter(old -> old.target.equals(target) && !isBound(old) && isOutdated(old))
+            .toList();
     if (unbound.stream().noneMatch(old -> overridden.containsKey(Map.entry(target, old.key)))
         || !isInitialized(target)) {
       return;
     }
-    var overrides = new HashMap<Value, Object>();
-    unbound.forEach(old -> restoreDefault(old).ifPresent(override -> overrides.put(old, override)));
-    if (!overrides.isEmpty() && !tryRebind(target)) {
-      overrides.keySet().forEach(old -> overridden.remove(Map.entry(target, old.key)));
-      overrides.forEach(this::set);
+    if (!tryRestoreAll(target, unbound)) {
+      unbound.forEach(old -> overridden.remove(Map.entry(target, old.key)));
     }
+  }
+
+  /** A bean that is only half restored would derive values that nobody has configured. */
+  private boolean tryRestoreAll(Target target, List<Value> values) {
+    var undo = new ArrayDeque<Runnable>();
+    for (Value old : values) {
+      restoreDefault(old).ifPresent(override -> undo.push(() -> trySet(old, override)));
+    }
+    boolean restored = undo.size() == values.size() && tryRebind(target);
+    if (!restored) {
+      undo.forEach(Runnable::run);
+    }
+    return restored;
   }
 
   private boolean isBound(Value old) {
@@ -169,8 +182,7 @@ final class UnappliedKeys {
           && !LIST_ELEMENT.matcher(old.key).find()
           && !isContainer(value)) {
         Object override = PropertyReader.value(bean, target.prefix(), old.key);
-        set(old, value);
-        return Optional.ofNullable(override);
+        return trySet(old, value) ? Optional.ofNullable(override) : Optional.empty();
       }
     } catch (RuntimeException e) {
       log.debug("Cannot restore the default of '{}' in bean '{}'", old.key, target.bean(), e);
@@ -178,9 +190,15 @@ final class UnappliedKeys {
     return Optional.empty();
   }
 
-  private void set(Value old, Object value) {
-    new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
-        .bind(old.target.prefix(), Bindable.ofInstance(beans.getBean(old.target.bean())));
+  private boolean trySet(Value old, Object value) {
+    try {
+      new Binder(new MapConfigurationPropertySource(Map.of(old.key, value)))
+          .bind(old.target.prefix(), Bindable.ofInstance(beans.getBean(old.target.bean())));
+      return true;
+    } catch (RuntimeException e) {
+      log.debug("Cannot set '{}' in bean '{}'", old.key, old.target.bean(), e);
+      return false;
+    }
   }
 
   private static boolean isContainer(Object value) {

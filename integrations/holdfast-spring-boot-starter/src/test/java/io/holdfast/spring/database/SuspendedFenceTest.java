@@ -317,6 +317,24 @@ class SuspendedFenceTest {
   }
 
   @Test
+  void shouldRestoreAReactiveFenceUnderARoleThatMayWrite() {
+    assumeFalse(Bank.H2 || Bank.MYSQL);
+    Access access = Access.R2DBC;
+    Bank.SQL.execute("GRANT SELECT ON holdfast_fence TO pg_write_all_data");
+    Mono<Void> undone =
+        execute(access, "SET LOCAL ROLE pg_write_all_data")
+            .then(execute(access, "SAVEPOINT item"))
+            .then(access.fence())
+            .then(execute(access, "ROLLBACK TO SAVEPOINT item"));
+
+    Access.REACTIVE
+        .lockedTransaction(name, undone.then(inner(access, assertRowIsLocked())))
+        .block();
+
+    assertTrue(hasRow(Bank.SQL));
+  }
+
+  @Test
   void shouldNotTakeAnIdleConnectionForABusyOne() {
     assumeTrue(Bank.MYSQL, "the commit stands for DDL, which commits only there");
     Access access = Access.R2DBC;

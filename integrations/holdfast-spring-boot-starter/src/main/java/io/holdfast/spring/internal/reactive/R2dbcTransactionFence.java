@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.MySql;
+import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
@@ -40,9 +41,9 @@ record R2dbcTransactionFence(
 
   /** A transaction may have given up its rights since its fence, and an error would abort it. */
   private static final String MAY_WRITE =
-      "SELECT 1 FROM pg_class WHERE oid = to_regclass('holdfast_fence')"
-          + " AND current_setting('transaction_read_only') = 'off'"
-          + " AND (CURRENT_USER = SESSION_USER OR NOT relrowsecurity)"
+      "SELECT 1 FROM to_regclass('holdfast_fence') AS fence(oid)"
+          + " WHERE current_setting('transaction_read_only') = 'off'"
+          + " AND (CURRENT_USER = SESSION_USER OR NOT row_security_active(oid))"
           + " AND has_table_privilege(oid, 'SELECT') AND has_table_privilege(oid, 'UPDATE')";
 
   /** Other databases would need their own way to limit the wait. */
@@ -104,9 +105,16 @@ record R2dbcTransactionFence(
 
   /** Locks the row of an earlier fence again, and writes only if it has lost the token. */
   Mono<Void> repeat() {
-    return product.equals("PostgreSQL")
-        ? client.sql(MAY_WRITE).fetch().first().flatMap(may -> lockAgain())
-        : lockAgain();
+    if (!product.equals("PostgreSQL")) {
+      return lockAgain();
+    }
+    Runnable warn = () -> SuspendedFence.warnOfUnchecked(grant, "it may not lock the row again");
+    return client
+        .sql(MAY_WRITE)
+        .fetch()
+        .first()
+        .switchIfEmpty(Mono.fromRunnable(warn))
+        .flatMap(may -> lockAgain());
   }
 
   private Mono<Void> lockAgain() {

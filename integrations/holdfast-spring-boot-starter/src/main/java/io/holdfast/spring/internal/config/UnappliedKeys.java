@@ -2,10 +2,10 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -104,10 +104,11 @@ final class UnappliedKeys {
       }
     }
     try {
-      List<Value> removed = before.stream().filter(old -> deleted.contains(old.key)).toList();
-      check.targets().forEach(target -> restoreBeforeInitialization(target, removed));
+      check.targets().forEach(target -> restoreBeforeInitialization(target, before));
       refresh.run();
-      removed.forEach(this::restoreDefault);
+      before.stream()
+          .filter(old -> deleted.contains(old.key))
+          .forEach(old -> defaultOf(old).ifPresent(value -> trySet(old, value)));
     } finally {
       report.accept(compare(before, changed));
     }
@@ -117,9 +118,12 @@ final class UnappliedKeys {
    * The refresh initializes a bean again, which may derive other values from a default, or reject
    * it.
    */
-  private void restoreBeforeInitialization(Target target, List<Value> removed) {
+  private void restoreBeforeInitialization(Target target, List<Value> before) {
+    if (overridden.keySet().stream().noneMatch(key -> key.getKey().equals(target))) {
+      return;
+    }
     List<Value> unbound =
-        removed.stream()
+        before.stream()
             .filter(old -> old.target.equals(target) && !isBound(old) && isOutdated(old))
             .toList();
     if (unbound.stream().noneMatch(old -> overridden.containsKey(Map.entry(target, old.key)))
@@ -133,15 +137,32 @@ final class UnappliedKeys {
 
   /** A bean that is only half restored would derive values that nobody has configured. */
   private boolean tryRestoreAll(Target target, List<Value> values) {
-    var undo = new ArrayDeque<Runnable>();
+    var defaults = new LinkedHashMap<Value, Object>();
+    var overrides = new LinkedHashMap<Value, Object>();
     for (Value old : values) {
-      restoreDefault(old).ifPresent(override -> undo.push(() -> trySet(old, override)));
+      Object value = defaultOf(old).orElse(null);
+      Object override =
+          PropertyReader.value(beans.getBean(target.bean()), target.prefix(), old.key);
+      if (value == null || override == null) {
+        return false;
+      }
+      defaults.put(old, value);
+      overrides.put(old, override);
     }
-    boolean restored = undo.size() == values.size() && tryRebind(target);
+    boolean restored = trySetAll(defaults) && tryRebind(target);
     if (!restored) {
-      undo.forEach(Runnable::run);
+      trySetAll(overrides);
     }
     return restored;
+  }
+
+  /** Tries twice, because a setter may check its value against another property. */
+  private boolean trySetAll(Map<Value, Object> values) {
+    var left = new ArrayList<>(values.entrySet());
+    for (int pass = 0; pass < 2; pass++) {
+      left.removeIf(each -> trySet(each.getKey(), each.getValue()));
+    }
+    return left.isEmpty();
   }
 
   private boolean isBound(Value old) {
@@ -165,10 +186,9 @@ final class UnappliedKeys {
 
   /**
    * Spring Cloud 5.1 gives a deleted key its default, and 4.3 keeps the last value. Only a single
-   * value is restored, and only where the class itself shows the default. Returns the value that it
-   * replaced.
+   * value is restored, and only where the class itself shows the default.
    */
-  private Optional<Object> restoreDefault(Value old) {
+  private Optional<Object> defaultOf(Value old) {
     Target target = old.target;
     Object bean = bean(target);
     if (bean == null || target.fromFactory() || !beans.containsBean(REBINDER) || !isOutdated(old)) {
@@ -181,8 +201,7 @@ final class UnappliedKeys {
           && !isUncertain(target, old.key, value)
           && !LIST_ELEMENT.matcher(old.key).find()
           && !isContainer(value)) {
-        Object override = PropertyReader.value(bean, target.prefix(), old.key);
-        return trySet(old, value) ? Optional.ofNullable(override) : Optional.empty();
+        return Optional.of(value);
       }
     } catch (RuntimeException e) {
       log.debug("Cannot restore the default of '{}' in bean '{}'", old.key, target.bean(), e);

@@ -108,8 +108,8 @@ public final class SuspendedFence {
     if (warnedOfUnchecked.compareAndSet(false, true)) {
       log.warn(
           "A transaction relies on the fence for '{}' of one that it has suspended, which cannot be"
-              + " checked because {}. It is not fenced if that one has ended or uses another"
-              + " database. To rule that out, fence only the inner transaction",
+              + " checked because {}. It is not fenced if that one has ended, has undone its"
+              + " fence or uses another database. To rule that out, fence only the inner transaction",
           grant.name(),
           cause);
     }

@@ -119,18 +119,17 @@ final class UnappliedKeys {
    * it.
    */
   private void restoreBeforeInitialization(Target target, List<Value> before) {
-    if (overridden.keySet().stream().noneMatch(key -> key.getKey().equals(target))) {
+    List<Value> own = before.stream().filter(old -> old.target.equals(target)).toList();
+    if (own.stream().noneMatch(this::wasUnset) || !isInitialized(target)) {
       return;
     }
+    var sources = check.boundValues(target);
     List<Value> unbound =
-        before.stream()
-            .filter(old -> old.target.equals(target) && !isBound(old) && isOutdated(old))
+        own.stream()
+            .filter(old -> !sources.containsKey(ConfigurationPropertyName.adapt(old.key, '.')))
             .toList();
-    if (unbound.stream().noneMatch(old -> overridden.containsKey(Map.entry(target, old.key)))
-        || !isInitialized(target)) {
-      return;
-    }
-    if (!tryRestoreAll(target, unbound)) {
+    if (unbound.stream().filter(this::wasUnset).anyMatch(this::isOutdated)
+        && !tryRestoreAll(target, unbound)) {
       unbound.forEach(old -> overridden.remove(Map.entry(target, old.key)));
     }
   }
@@ -140,6 +139,9 @@ final class UnappliedKeys {
     var defaults = new LinkedHashMap<Value, Object>();
     var overrides = new LinkedHashMap<Value, Object>();
     for (Value old : values) {
+      if (!isOutdated(old)) {
+        continue;
+      }
       Object value = defaultOf(old).orElse(null);
       Object override =
           PropertyReader.value(beans.getBean(target.bean()), target.prefix(), old.key);
@@ -165,8 +167,8 @@ final class UnappliedKeys {
     return left.isEmpty();
   }
 
-  private boolean isBound(Value old) {
-    return check.boundValues(old.target).containsKey(ConfigurationPropertyName.adapt(old.key, '.'));
+  private boolean wasUnset(Value old) {
+    return overridden.containsKey(Map.entry(old.target, old.key));
   }
 
   /** In the refresh, one bean's failure would keep the others from being bound. */

@@ -3,13 +3,17 @@ package io.holdfast.spring.internal.config;
 import java.lang.reflect.AnnotatedElement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.context.properties.bind.BindConstructorProvider;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
@@ -53,5 +57,26 @@ final class Defaults {
         || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
             .flatMap(method -> MergedAnnotations.from(method).stream())
             .anyMatch(annotation -> annotation.getType().getSimpleName().equals("PreDestroy"));
+  }
+
+  /**
+   * Binding one key of a map's value or of an immutable object would replace all of that object.
+   */
+  static boolean isSetInPlace(Object bean, ConfigurationPropertyName prefix, String key) {
+    var name = ConfigurationPropertyName.adapt(key, '.');
+    for (int size = prefix.getNumberOfElements() + 1; size < name.getNumberOfElements(); size++) {
+      Object owner = PropertyReader.value(bean, prefix, name.chop(size).toString());
+      if (owner == null
+          || isContainer(owner)
+          || owner.getClass().isRecord()
+          || BindConstructorProvider.DEFAULT.getBindConstructor(owner.getClass(), false) != null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  static boolean isContainer(Object value) {
+    return value instanceof Collection || value instanceof Map || value.getClass().isArray();
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.spring.internal.config;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,9 +72,10 @@ final class UnappliedKeys {
             bean != null && known ? PropertyReader.value(bean, target.prefix(), key) : null;
         overridden.remove(Map.entry(target, key));
         if (value != null
-            && !isContainer(value)
+            && !Defaults.isContainer(value)
             && Defaults.isUnset(value)
-            && !Defaults.isDestroyed(target.type())) {
+            && !Defaults.isDestroyed(target.type())
+            && isSetInPlace(target, key)) {
           overridden.put(Map.entry(target, key), value);
         }
       }
@@ -145,7 +145,7 @@ final class UnappliedKeys {
       Object value = defaultOf(old).orElse(null);
       Object override =
           PropertyReader.value(beans.getBean(target.bean()), target.prefix(), old.key);
-      if (value == null || override == null) {
+      if (value == null || override == null || !isSetInPlace(target, old.key)) {
         return false;
       }
       defaults.put(old, value);
@@ -165,6 +165,10 @@ final class UnappliedKeys {
       left.removeIf(each -> trySet(each.getKey(), each.getValue()));
     }
     return left.isEmpty();
+  }
+
+  private boolean isSetInPlace(Target target, String key) {
+    return Defaults.isSetInPlace(beans.getBean(target.bean()), target.prefix(), key);
   }
 
   private boolean wasUnset(Value old) {
@@ -202,7 +206,7 @@ final class UnappliedKeys {
       if (value != null
           && !isUncertain(target, old.key, value)
           && !LIST_ELEMENT.matcher(old.key).find()
-          && !isContainer(value)) {
+          && !Defaults.isContainer(value)) {
         return Optional.of(value);
       }
     } catch (RuntimeException e) {
@@ -220,10 +224,6 @@ final class UnappliedKeys {
       log.debug("Cannot set '{}' in bean '{}'", old.key, old.target.bean(), e);
       return false;
     }
-  }
-
-  private static boolean isContainer(Object value) {
-    return value instanceof Collection || value instanceof Map || value.getClass().isArray();
   }
 
   private List<String> compare(List<Value> before, Set<String> changed) {

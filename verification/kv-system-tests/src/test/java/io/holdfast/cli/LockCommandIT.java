@@ -9,7 +9,6 @@ import io.holdfast.testkit.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -424,7 +423,11 @@ class LockCommandIT {
     try {
       String fields = Files.readString(stat);
       return fields.charAt(fields.lastIndexOf(')') + 2) != 'Z';
-    } catch (NoSuchFileException gone) {
+    } catch (IOException e) {
+      // A process that ends after the file was opened fails the read with another error.
+      if (ProcessHandle.of(pid).isPresent()) {
+        throw e;
+      }
       return false;
     }
   }

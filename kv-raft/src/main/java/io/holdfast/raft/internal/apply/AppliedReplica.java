@@ -54,6 +54,7 @@ public final class AppliedReplica implements Replica {
   private final LeaseClock clock;
   private final WritePath writes;
   private final boolean hasPeers;
+  private final Supplier<@Nullable ConsensusGroup> group;
   private final PeerHandler peerHandler;
   private final SnapshotTrigger snapshots;
   private final StateCheckpoints checkpoints;
@@ -112,6 +113,7 @@ public final class AppliedReplica implements Replica {
     this.clock = clock;
     this.writes = writes;
     this.hasPeers = hasPeers;
+    this.group = group;
     this.peerHandler = peerHandler;
     this.snapshots = snapshots;
     this.checkpoints = checkpoints;
@@ -253,7 +255,8 @@ public final class AppliedReplica implements Replica {
     writes.leading(term);
     onLeader.run();
     serving.complete(null);
-    if (hasPeers) {
+    // A sole voter can be elected while its group is still opening.
+    if (hasPeers && group.get() != null) {
       // An entry of the new term lets followers conclude which forwarded writes were never
       // committed.
       writes.submitLast(Command.Expire.in(term));

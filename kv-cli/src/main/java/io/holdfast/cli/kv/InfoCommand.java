@@ -15,7 +15,13 @@ import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 
 /** Prints a bucket's size and settings. */
-@Command(name = "info", aliases = "status", description = "Show a bucket's size and settings.")
+@Command(
+    name = "info",
+    aliases = "status",
+    description = {
+      "Show a bucket's size and settings.",
+      "The count of keys includes deleted keys until their markers are removed."
+    })
 final class InfoCommand extends BucketCommand {
   /** Listing more keys would take seconds. */
   private static final long MAX_LISTED = 50_000;

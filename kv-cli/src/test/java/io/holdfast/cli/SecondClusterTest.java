@@ -182,6 +182,24 @@ class SecondClusterTest {
     awaitServing("n1");
   }
 
+  @Test
+  void shouldRefuseTheListOfAnotherClusterThatReusesItsAddress() throws Exception {
+    startAll();
+    nodes.get("n1").close();
+    var free = OwnAddress.choose().free(2);
+    var other = Map.of("n1", all.get("n1"), "n2", free.get(0), "n3", free.get(1));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      var refused = assertThrows(HoldfastException.class, () -> start("n1", other));
+      assertTrue(
+          refused.getMessage().contains("does not match the configured nodes"),
+          refused::getMessage);
+    }
+
+    start("n1", all);
+    awaitServing("n1");
+  }
+
   private HoldfastNode.Builder node(String name) {
     return HoldfastNode.builder()
         .data(directory.resolve(name))

@@ -113,14 +113,25 @@ final class NodeBootstrap {
         }
       }
       var storage = NodeStorage.open(directory, options.fsync(), faults);
-      if (place == null) {
+      if (cluster == null) {
         rejectEmptyClusterDirectory(storage);
+      } else {
+        recordList(cluster, storage, faults);
       }
       var self = place == null ? new Member(1, 0) : place.self();
       return new NodeBootstrap(options, faults, place, self, link, storage);
     } catch (RuntimeException e) {
       link.close();
       directory.close();
+      throw e;
+    }
+  }
+
+  private static void recordList(ClusterOptions cluster, NodeStorage storage, FaultRelay faults) {
+    try {
+      NodeIdentity.recordList(cluster, storage.directory(), faults);
+    } catch (RuntimeException e) {
+      storage.close();
       throw e;
     }
   }

@@ -11,6 +11,7 @@ import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.internal.disk.DescriptorReserve;
 import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.storage.FailingFiles.Lack;
+import io.holdfast.raft.storage.internal.NodeListFile;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -207,6 +208,7 @@ class ShortageSweepTest {
       log = keep(SegmentedLog.open(directory.logFolder(), LogFixture.options(scope)));
       vote = keep(VoteFile.open(directory.voteFolder(), scope));
       directory.markMember();
+      new NodeListFile(directory.voteFolder(), scope).store("list");
       history = new HistoryFile(directory.voteFolder(), scope);
       assertTrue(history.read().isPresent() || appended == 0, files::toString);
       keep(disk).start(freeingReplica());

@@ -14,6 +14,7 @@ import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.DataDirectory.Identity;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.PeersFile;
+import io.holdfast.raft.storage.internal.NodeListFile;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -119,7 +120,8 @@ public record NodeIdentity(
             .read()
             .map(kept -> Roster.of(new MemberList(kept.version(), kept.text())))
             .orElse(null);
-    Roster known = known(options, identity, stored);
+    var lastList = new NodeListFile(directory.voteFolder(), directory.scope(onFault));
+    Roster known = known(options, identity, stored, lastList);
     if (known == null) {
       throw new DirectoryRefusedException(
           ("%s belongs to cluster '%s', which does not match the configured nodes %s: "
@@ -147,6 +149,21 @@ public record NodeIdentity(
         peers,
         options.nodes().get(options.self()),
         new ClusterComparison(self, book, directory));
+  }
+
+  /** Records an accepted node list, unless it would be accepted wherever the peers move. */
+  public static void recordList(
+      ClusterOptions options,
+      DataDirectory directory,
+      Consumer<? super HoldfastException> onFault) {
+    if (options.token() == null && !isAlwaysValid(options, directory.identity())) {
+      new NodeListFile(directory.voteFolder(), directory.scope(onFault))
+          .store(initialClusterId(options));
+    }
+  }
+
+  private static boolean isAlwaysValid(ClusterOptions options, Identity identity) {
+    return options.nodes().size() == 1 || isInitial(options, identity);
   }
 
   /**
@@ -190,29 +207,29 @@ public record NodeIdentity(
 
   /** Returns the best known member list, or null if the configuration is for another cluster. */
   private static @Nullable Roster known(
-      ClusterOptions options, Identity identity, @Nullable Roster stored) {
+      ClusterOptions options, Identity identity, @Nullable Roster stored, NodeListFile lastList) {
     JoinToken token = options.token();
     if (token != null) {
       return stored != null && stored.version() > token.roster().version()
           ? stored
           : token.roster();
     }
-    boolean same = options.nodes().size() == 1 || isInitial(options, identity);
+    boolean same = isAlwaysValid(options, identity);
     if (stored != null) {
-      return same || agree(options, stored) ? stored : null;
+      return same || agree(options, stored) || lastList.holds(initialClusterId(options))
+          ? stored
+          : null;
     }
     return same ? Roster.founding(options.nodes()) : RestoredCluster.roster(options, identity);
   }
 
   /**
-   * Nodes move one at a time, so a configured address must match the stored list. Once all peers
-   * have moved, only the node's own does. That does not count for a cluster of one, which would
-   * serve alone while the configured peers wait for it.
+   * Nodes move one at a time, so a configured peer must match the stored list. The node's own
+   * address proves nothing, because its machine may have been reused for another cluster.
    */
   private static boolean agree(ClusterOptions options, Roster stored) {
     return Roster.founding(options.nodes()).nodes().stream()
-        .filter(
-            configured -> stored.nodes().size() > 1 || !configured.name().equals(options.self()))
+        .filter(configured -> !configured.name().equals(options.self()))
         .anyMatch(
             configured ->
                 stored

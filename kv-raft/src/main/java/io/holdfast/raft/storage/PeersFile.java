@@ -45,7 +45,7 @@ public final class PeersFile {
       logger.warn(
           "Ignoring the damaged member list cache: {}; the list will be recovered from "
               + "the log",
-          e.getMessage());
+          e instanceof DamagedFileException damaged ? damaged.found() : "it is too short");
       return Optional.empty();
     }
   }

@@ -31,7 +31,7 @@ public final class HistoryFile {
     try {
       return file.exists() ? Optional.of(file.read()) : Optional.empty();
     } catch (DamagedFileException e) {
-      logger.warn("Ignoring the damaged term history: {}", e.found());
+      logger.warn("Ignoring the damaged term history: {}: {}", e.file(), e.found());
       return Optional.empty();
     }
   }

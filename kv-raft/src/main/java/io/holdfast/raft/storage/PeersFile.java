@@ -45,7 +45,9 @@ public final class PeersFile {
       logger.warn(
           "Ignoring the damaged member list cache: {}; the list will be recovered from "
               + "the log",
-          e instanceof DamagedFileException damaged ? damaged.found() : "it is too short");
+          e instanceof DamagedFileException damaged
+              ? damaged.file() + ": " + damaged.found()
+              : "it is too short");
       return Optional.empty();
     }
   }

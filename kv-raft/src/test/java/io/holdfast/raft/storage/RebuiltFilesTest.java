@@ -29,6 +29,7 @@ class RebuiltFilesTest {
 
       Eventually.until(
           Duration.ofSeconds(30), "three warnings", () -> log.lines("ends after 7 bytes") == 3);
+      assertEquals(3, log.lines(folder.toString()), log::all);
       assertEquals(0, log.lines("set the data directory aside"), log::all);
     }
   }

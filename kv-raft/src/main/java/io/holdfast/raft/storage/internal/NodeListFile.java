@@ -29,7 +29,7 @@ public final class NodeListFile {
     try {
       return file.exists() && file.read().equals(StandardCharsets.UTF_8.encode(digest));
     } catch (DamagedFileException e) {
-      logger.warn("Ignoring the damaged record of the node list: {}", e.found());
+      logger.warn("Ignoring the damaged record of the node list: {}: {}", e.file(), e.found());
       return false;
     }
   }

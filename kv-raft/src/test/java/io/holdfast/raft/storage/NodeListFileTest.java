@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.storage.internal.NodeListFile;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -34,6 +36,26 @@ class NodeListFileTest {
     assertFalse(open().holds("a"));
 
     open().store("a");
+
+    assertTrue(open().holds("a"));
+  }
+
+  @Test
+  void shouldKeepTheOldListWithoutFailingOnAFullDisk() {
+    open().store("a");
+    var full =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("create")) {
+                    throw new Disk.NoSpaceException("full", new IOException("full"));
+                  }
+                  return method.invoke(Disk.real(), arguments);
+                });
+
+    new NodeListFile(folder, StorageScope.standalone().over(full)).store("b");
 
     assertTrue(open().holds("a"));
   }

@@ -43,8 +43,9 @@ public final class PeersFile {
       return Optional.of(new Peers(version, StandardCharsets.UTF_8.decode(body).toString()));
     } catch (DamagedFileException | java.nio.BufferUnderflowException e) {
       logger.warn(
-          "Ignoring the damaged member list cache: {}; the list will be recovered from "
-              + "the log",
+          "Ignoring the damaged member list cache: {}; the node starts from its configured list."
+              + " If it is refused or cannot rejoin its cluster, move its data directory aside and"
+              + " replace the node with 'cluster heal', never from a backup",
           e instanceof DamagedFileException damaged
               ? damaged.file() + ": " + damaged.found()
               : "it is too short");

@@ -33,4 +33,18 @@ class RebuiltFilesTest {
       assertEquals(0, log.lines("set the data directory aside"), log::all);
     }
   }
+
+  @Test
+  void shouldNameTheRemedyForANodeThatNeedsItsDamagedMemberList(@TempDir Path folder)
+      throws Exception {
+    Files.writeString(folder.resolve("peers"), "damaged");
+    try (var log = new LogText()) {
+      assertTrue(new PeersFile(folder, StorageScope.standalone()).read().isEmpty());
+
+      Eventually.until(
+          Duration.ofSeconds(30), "the warning", () -> log.lines(folder.toString()) == 1);
+      assertEquals(1, log.lines("If it is refused or cannot rejoin"), log::all);
+      assertEquals(1, log.lines("'cluster heal'"), log::all);
+    }
+  }
 }

@@ -21,6 +21,8 @@ final class ConsumerSubscription {
   private final ConsumerRequest request;
   private final Transport.Subscription subscription;
   private long lastConsumerSequence;
+  private long highestRevision;
+  private long distinct;
   private long initial;
   private final List<Incoming> buffered = new ArrayList<>();
   private boolean confirmed;
@@ -58,9 +60,15 @@ final class ConsumerSubscription {
 
   /**
    * Returns whether {@code delivery} completes the initial state. Under concurrent writes a server
-   * may report zero pending too early, so the initial count must also be reached.
+   * may report zero pending too early, so the initial count must also be reached. Repeats do not
+   * count: nats-server 2.9.10 sends the next entry twice in place of one that was just removed.
    */
   boolean completes(AckSubject delivery) {
+    return delivery.pending() == 0 && distinct >= initial;
+  }
+
+  /** Returns whether {@code delivery} may be the last one, which only the server can confirm. */
+  boolean mayComplete(AckSubject delivery) {
     return delivery.pending() == 0 && delivery.consumerSequence() >= initial;
   }
 
@@ -93,6 +101,10 @@ final class ConsumerSubscription {
       return false;
     }
     lastConsumerSequence++;
+    if (delivery.revision() > highestRevision) {
+      highestRevision = delivery.revision();
+      distinct++;
+    }
     return true;
   }
 

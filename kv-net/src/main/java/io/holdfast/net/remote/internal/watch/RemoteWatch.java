@@ -338,17 +338,15 @@ final class RemoteWatch implements Watch {
     }
     boolean exact = manager.server().holdfast() || position.synced();
     if (exact ? delivery.pending() == 0 : current.completes(delivery)) {
-      synced(Math.max(bucketState.lastRevision(), delivery.revision()));
-      notifyListener("a sync event", () -> listener.onCaughtUp(position.revision()));
-    } else if (delivery.revision() >= bucketState.lastRevision()) {
+      caughtUp(delivery.revision());
+    } else if (delivery.revision() >= bucketState.lastRevision() || current.mayComplete(delivery)) {
       requestConsumerInfo(current);
     }
   }
 
   /**
-   * Requests consumer info when the initial revision has been passed but entries are still reported
-   * as pending. Under continuous writes, nats-server 2.9.10 keeps counting entries that were
-   * overwritten.
+   * Requests consumer info when the deliveries leave it open whether the initial state is complete.
+   * Under continuous writes, nats-server 2.9.10 keeps counting entries that were overwritten.
    */
   private void requestConsumerInfo(ConsumerSubscription current) {
     if (position.synced() || infoRequested || manager.server().holdfast()) {
@@ -370,9 +368,17 @@ final class RemoteWatch implements Watch {
   /** If the request failed, the next delivery repeats it. */
   private void onConsumerInfo(ConsumerSubscription current, @Nullable Reply reply) {
     infoRequested = false;
-    if (reply != null && reply.error().isEmpty() && current.isCaughtUp(reply.result())) {
-      synced(Math.max(bucketState.lastRevision(), position.revision()));
+    if (!position.synced()
+        && reply != null
+        && reply.error().isEmpty()
+        && current.isCaughtUp(reply.result())) {
+      caughtUp(position.revision());
     }
+  }
+
+  private void caughtUp(long revision) {
+    synced(Math.max(bucketState.lastRevision(), revision));
+    notifyListener("a sync event", () -> listener.onCaughtUp(position.revision()));
   }
 
   private void synced(long revision) {

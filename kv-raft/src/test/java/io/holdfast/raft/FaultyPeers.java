@@ -21,8 +21,10 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +42,9 @@ final class FaultyPeers implements ConsensusGroup.Opener {
 
   private record Opened(GroupSettings settings, GroupStorage storage, PeerLink link) {}
 
+  private record Direction(int from, int to) {}
+
+  private final Queue<Direction> unanswered = new ConcurrentLinkedQueue<>();
   private final Map<Integer, Opened> nodes = new ConcurrentHashMap<>();
   private final Map<Integer, CountDownLatch> applyGates = new ConcurrentHashMap<>();
   private final AtomicLong directReplies = new AtomicLong();
@@ -68,6 +73,15 @@ final class FaultyPeers implements ConsensusGroup.Opener {
   /** Counts all other replies to the read requests of followers. */
   long otherReplies() {
     return otherReplies.get();
+  }
+
+  boolean awaitsReply(int from, int to) {
+    return unanswered.contains(new Direction(from, to));
+  }
+
+  boolean hasLongestLog(int node) {
+    long last = Objects.requireNonNull(nodes.get(node)).storage().log().lastIndex();
+    return nodes.values().stream().allMatch(other -> other.storage().log().lastIndex() <= last);
   }
 
   /** Starts an election at {@code candidate}, unknown to the Raft node of {@code leader}. */
@@ -128,6 +142,33 @@ final class FaultyPeers implements ConsensusGroup.Opener {
 
     @Override
     public void send(Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
+        throws RemotingException {
+      // Recorded before routing, so that a change of route cannot miss the request.
+      var direction = new Direction(self, Member.at(peer).number());
+      unanswered.add(direction);
+      InvokeCallback recording =
+          new InvokeCallback() {
+            @Override
+            public void complete(Object reply, Throwable failure) {
+              unanswered.remove(direction);
+              callback.complete(reply, failure);
+            }
+
+            @Override
+            public Executor executor() {
+              return callback.executor();
+            }
+          };
+      try {
+        sendByRoute(peer, request, recording, timeout);
+      } catch (RemotingException notSent) {
+        unanswered.remove(direction);
+        throw notSent;
+      }
+    }
+
+    private void sendByRoute(
+        Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
         throws RemotingException {
       int to = route.of(self, Member.at(peer).number(), request);
       if (to == NOBODY) {

@@ -187,8 +187,27 @@ class ReadRoundsTest {
     return peers.directReplies() > before;
   }
 
+  /** A write needs only one follower, and a candidate that lacks an entry loses the election. */
+  private void makeTheThirdNodeElectable() throws Exception {
+    peers.route(this::withholdFromFollower);
+    awaitRepliesToTheLeader(follower);
+    Eventually.until(LONG, "the whole log at the candidate", () -> peers.hasLongestLog(third));
+  }
+
+  private void awaitRepliesToTheLeader(int node) throws Exception {
+    Eventually.until(LONG, "the replies of n" + node, () -> !peers.awaitsReply(leader, node));
+  }
+
+  private int withholdFromFollower(int from, int to, Message request) {
+    boolean append = request instanceof AppendEntriesRequest;
+    return from == leader && to == follower && append ? NOBODY : to;
+  }
+
   private void replaceLeaderSecretly() throws Exception {
+    makeTheThirdNodeElectable();
     peers.route(this::cutOff);
+    // The reply to an append that is still on its way would reveal the new term.
+    awaitRepliesToTheLeader(third);
     peers.depose(leader, third);
     Eventually.once(LONG, HoldfastException.class, () -> bucket(third).put("k", "new"));
   }
@@ -239,13 +258,14 @@ class ReadRoundsTest {
   }
 
   private void changeLeaderUntilTheFollowerKnows() throws Exception {
+    makeTheThirdNodeElectable();
     var appends = new AtomicInteger();
     peers.route(
         (from, to, request) -> {
           if (from == third && to == follower && request instanceof AppendEntriesRequest) {
             appends.incrementAndGet();
           }
-          return to;
+          return withholdFromFollower(from, to, request);
         });
     peers.depose(leader, third);
     Eventually.until(LONG, "the new leader at the follower", () -> appends.get() > 2);

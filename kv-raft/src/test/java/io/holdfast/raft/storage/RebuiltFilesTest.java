@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damage to the files that a node rebuilds by itself. */
 class RebuiltFilesTest {
   @Test
-  void shouldNotAdviseDiscardingTheDirectory(@TempDir Path folder) throws Exception {
+  void shouldWarnWithThePathButWithoutTheGeneralRemedy(@TempDir Path folder) throws Exception {
     for (String name : List.of("peers", "history", "nodes")) {
       Files.writeString(folder.resolve(name), "damaged");
     }

@@ -88,8 +88,11 @@ class SecondClusterTest {
     startAll();
     lose("n1");
     restore();
+    // Only n2 can be asked, and during an election it answers as a minority would.
+    awaitServing("n2");
     try (var proxy = new FaultProxy(all.get("n2"))) {
-      proxy.hold();
+      // If the request were held too, n2 would close the connection before the timeout.
+      proxy.holdReplies();
       var list =
           Map.of(
               "n1", all.get("n1"), "n2", proxy.address(), "n3", OwnAddress.choose().free(1).get(0));

@@ -487,15 +487,18 @@ final class PendingCall implements Overdue.Renewal {
 
   private HoldfastException unanswered(String reason) {
     String detail = call.describe() + " at " + transport.url() + ": " + reason;
+    WireError error = lastError;
     if (call.effect() != Call.Effect.READ && undecided > 0) {
+      // The server's text is not quoted, because it says that nothing was written.
+      boolean diskFull = error != null && WireErrors.isDiskFull(error);
       return new IndeterminateException(
           detail
               + " after "
               + attempts
               + " attempt(s); the write may have been applied, so read the current state "
-              + "before retrying");
+              + "before retrying"
+              + (diskFull ? "; a server also reported that the disk has no space" : ""));
     }
-    WireError error = lastError;
     if (error != null) {
       detail += "; last server error: " + error.description();
       return WireErrors.isOverload(error)

@@ -483,6 +483,31 @@ class RequesterTest {
     puts.forEach(put -> failure(UnavailableException.class, put));
   }
 
+  @Test
+  @Tag("G15")
+  void shouldReportAFullDiskWhenARetryIsUnansweredAtTheTimeout() {
+    String message = timeOutAfter(FULL.replace("the disk", "nothing was written: the disk"));
+
+    assertTrue(message.contains("the write may have been applied"), message);
+    assertTrue(message.contains("the disk has no space"), message);
+    assertFalse(message.contains("nothing was written"), message);
+  }
+
+  @Test
+  void shouldNotReportAFullDiskAfterAnotherRefusal() {
+    String message = timeOutAfter(PASSING);
+
+    assertFalse(message.contains("disk"), message);
+  }
+
+  /** Refuses a write, leaves its retry unanswered and returns the message of its failure. */
+  private String timeOutAfter(String refusal) {
+    var outcome = put(1, "a");
+    link.answer(0, refusal);
+    scheduler.advance(Duration.ofSeconds(6));
+    return failure(IndeterminateException.class, outcome).getMessage();
+  }
+
   private record Numbered(long number) implements Call.Link {
     @Override
     public Transport.Outgoing message(long millisLeft, long after) {

@@ -490,7 +490,7 @@ final class PendingCall implements Overdue.Renewal {
     WireError error = lastError;
     if (call.effect() != Call.Effect.READ && undecided > 0) {
       // The server's text is not quoted, because it says that nothing was written.
-      boolean diskFull = error != null && WireErrors.isDiskFull(error);
+      boolean diskFull = error != null && WireErrors.reportsLackOfSpace(error);
       return new IndeterminateException(
           detail
               + " after "

@@ -120,6 +120,11 @@ public final class WireErrors {
     return error.description().contains("the disk has no space");
   }
 
+  /** Like {@link #isDiskFull}, but also true for a disk so full that deletes are refused. */
+  static boolean reportsLackOfSpace(WireError error) {
+    return error.description().contains("no space") || error.description().contains("free space");
+  }
+
   /** Returns whether the server reported an unknown outcome. */
   public static boolean isIndeterminate(WireError error) {
     return error.errCode() == 20009;

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("G6")
 class RequesterTest {
@@ -483,10 +485,16 @@ class RequesterTest {
     puts.forEach(put -> failure(UnavailableException.class, put));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "the disk has no space for the log to grow",
+        "no space for a log segment of 16777216 bytes at log",
+        "only 9 bytes are free at log, but the next log segment and snapshot need 99: free space"
+      })
   @Tag("G15")
-  void shouldReportAFullDiskWhenARetryIsUnansweredAtTheTimeout() {
-    String message = timeOutAfter(FULL.replace("the disk", "nothing was written: the disk"));
+  void shouldReportAFullDiskWhenARetryIsUnansweredAtTheTimeout(String cause) {
+    String message = timeOutAfter(PASSING.replace("no leader", "nothing was written: " + cause));
 
     assertTrue(message.contains("the write may have been applied"), message);
     assertTrue(message.contains("the disk has no space"), message);

@@ -172,16 +172,18 @@ class RunbookIT {
     return RemoteStore.connect(RemoteOptions.to(url(node)).build());
   }
 
+  /** An empty node reopens to join, and can be a voter before it serves clients again. */
   private void awaitHealthy() throws Exception {
-    try (var admin = admin()) {
+    try (var admin = once(this::admin)) {
       Eventually.until(
           LONG,
-          "three voters",
+          "three voters that serve clients",
           () ->
               Waiting.on(admin.status()).nodes().stream()
                   .allMatch(
                       node ->
                           node.answers()
+                              && !node.clients().isEmpty()
                               && (node.role() == ClusterStatus.Role.LEADER
                                   || node.role() == ClusterStatus.Role.FOLLOWER)));
       Eventually.until(

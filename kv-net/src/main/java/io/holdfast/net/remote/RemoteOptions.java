@@ -292,6 +292,9 @@ public final class RemoteOptions {
      * above the request timeout disables resending. A value above 1.5 seconds also delays the
      * failover from a silent server, unless a lease requires it sooner.
      *
+     * <p>A Holdfast server answers every request of its wire extension. Its reads and large writes
+     * are therefore resent only after an error or on a new connection.
+     *
      * @param limit the timeout; the default is 1.5 seconds
      * @return this builder
      * @throws InvalidArgumentException if it is not positive or exceeds one hour

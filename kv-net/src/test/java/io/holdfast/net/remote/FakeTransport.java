@@ -18,6 +18,7 @@ public final class FakeTransport implements Transport {
   final List<CompletableFuture<Incoming>> open = new ArrayList<>();
   public boolean connected = true;
   public final List<Overdue> checks = new ArrayList<>();
+  public ServerKind serverKind = ServerKind.HOLDFAST;
   public String serverVersion = "2.11.0";
   private @Nullable Incoming always;
 
@@ -103,6 +104,6 @@ public final class FakeTransport implements Transport {
 
   @Override
   public ServerKind serverKind() {
-    return ServerKind.HOLDFAST;
+    return serverKind;
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
+import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.json.MalformedJsonException;
 import io.holdfast.net.remote.internal.connection.Overdue;
@@ -318,12 +319,20 @@ final class PendingCall implements Overdue.Renewal {
     sentNanos = clock.nanos();
     int attempt = ++attempts;
     undecided++;
-    dueIn(call.effect() == Call.Effect.ALWAYS_ANSWERED ? left() : Math.min(left(), attemptNanos));
+    boolean answered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
+    dueIn(answered ? left() : Math.min(left(), attemptNanos));
     transport
         .request(message)
         .whenComplete(
             (answer, failure) ->
                 mailbox.execute(() -> onAttemptComplete(attempt, answer, failure)));
+  }
+
+  /** A Holdfast server answers every copy in full, so copies would only delay later replies. */
+  private boolean isExtensionRead() {
+    return call.effect() == Call.Effect.READ
+        && subject.startsWith(ExtensionSubject.PREFIX)
+        && transport.serverKind() == Transport.ServerKind.HOLDFAST;
   }
 
   private void onAttemptComplete(
@@ -386,6 +395,10 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   private void retry(int failedAttempt) {
+    if (failedAttempt < attempts && isExtensionRead()) {
+      // The read has already been repeated on the new connection.
+      return;
+    }
     if (order == null || failedAttempt == chained) {
       scheduleRetry();
     }

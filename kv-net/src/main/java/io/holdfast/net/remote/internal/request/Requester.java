@@ -72,6 +72,7 @@ public final class Requester implements CallSender, Transport.Listener {
   /** The application's newest unfinished write to each key. Older servers ignore chains. */
   private final Map<String, PendingCall> lastWrites = new ConcurrentHashMap<>();
 
+  private final AtomicInteger reconnects = new AtomicInteger();
   private final WriteOrder order;
   private final Share ordinary;
 
@@ -291,8 +292,13 @@ public final class Requester implements CallSender, Transport.Listener {
   }
 
   private void start(PendingCall pending) {
+    int before = reconnects.get();
     pending.start();
     pendingCalls.add(pending);
+    if (reconnects.get() != before) {
+      // The call was not registered yet when the others were repeated.
+      pending.retryAfterReconnect();
+    }
     if (pending.outcome().isDone()) {
       pendingCalls.remove(pending);
     } else {
@@ -377,6 +383,7 @@ public final class Requester implements CallSender, Transport.Listener {
 
   @Override
   public void reconnected() {
+    reconnects.incrementAndGet();
     events.reconnected();
     callbacks.execute(
         () -> {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("G6")
@@ -110,6 +111,59 @@ class RequesterTest {
     scheduler.advance(Duration.ZERO);
 
     assertEquals(7, join(second).result().number("seq"));
+  }
+
+  private CompletionStage<Reply> read(String subject) {
+    return requester.send(Call.read("read it", new Transport.Outgoing(subject, Bytes.EMPTY)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HOLDFAST, $HOLDFAST.API.LIST.b, 1",
+    "HOLDFAST, $JS.API.STREAM.NAMES, 5",
+    "NATS, $HOLDFAST.API.INFO, 5"
+  })
+  void shouldResendAnUnansweredReadUnlessTheExtensionServesIt(
+      Transport.ServerKind server, String subject, int copies) {
+    link.serverKind = server;
+    var outcome = read(subject);
+    scheduler.advance(Duration.ofMillis(5100));
+
+    assertEquals(copies, link.sent.size());
+    failure(UnavailableException.class, outcome);
+    assertFalse(link.checks.isEmpty(), "the server was not checked");
+  }
+
+  @Test
+  void shouldResendAnExtensionReadOnceOnANewConnectionAndAfterItsRefusal() {
+    var outcome = read("$HOLDFAST.API.GET.b");
+    requester.reconnected();
+    scheduler.advance(Duration.ZERO);
+    link.answer(0, PASSING);
+    scheduler.advance(Duration.ofSeconds(2));
+    assertEquals(2, link.sent.size());
+
+    link.answer(1, PASSING);
+    scheduler.advance(Duration.ofSeconds(2));
+    link.answer(2, "{}");
+    scheduler.advance(Duration.ZERO);
+    assertTrue(join(outcome).error().isEmpty());
+  }
+
+  @Test
+  void shouldResendAReadWhoseConnectionChangesWhileItIsSent() {
+    Call.Attempt switching =
+        left -> {
+          if (link.sent.isEmpty()) {
+            requester.reconnected();
+            scheduler.advance(Duration.ZERO);
+          }
+          return new Transport.Outgoing("$HOLDFAST.API.GET.b", Bytes.EMPTY);
+        };
+    var unused = requester.send(new Call("read it", Lane.NORMAL, Effect.READ, switching));
+    scheduler.advance(Duration.ZERO);
+
+    assertEquals(2, link.sent.size());
   }
 
   @Test

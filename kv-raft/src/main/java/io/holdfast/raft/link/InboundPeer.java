@@ -33,6 +33,11 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   private final Mailbox inOrder;
   private final RejectionLog refusals;
   private @Nullable Endpoint from;
+  private long lastRequestId;
+  private long lastNotice = System.nanoTime();
+
+  /** Whether the current read has completed a frame. */
+  private boolean frameRead;
 
   InboundPeer(
       LinkOptions options,
@@ -63,10 +68,29 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   }
 
   @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (!frameRead && from != null) {
+      reportProgress(ctx);
+    }
+    frameRead = false;
+    ctx.fireChannelReadComplete();
+  }
+
+  private void reportProgress(ChannelHandlerContext ctx) {
+    long now = System.nanoTime();
+    if (now - lastNotice >= ProgressNotice.INTERVAL.toNanos() && ctx.channel().isWritable()) {
+      lastNotice = now;
+      ctx.writeAndFlush(ProgressNotice.after(lastRequestId));
+    }
+  }
+
+  @Override
   protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
+    frameRead = true;
     if (from == null) {
       handshake(ctx, frame);
     } else if (frame instanceof LinkFrame.Request request) {
+      lastRequestId = request.id();
       // The peer may have been removed or replaced since the handshake.
       String against = options.refusal().apply(from);
       if (against == null) {

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state
  * except {@link #ready} is confined to the event loop.
+ *
+ * <p>A slow link is not a failure: part of a frame counts as a sign of life, and the timeout of a
+ * {@linkplain RequestPriority#isTransfer transfer} restarts whenever it moves closer to the peer.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class OutboundConnection {
@@ -45,8 +48,19 @@ final class OutboundConnection {
     void ended(OutboundConnection which, String reason, boolean rejected);
   }
 
-  /** A pending request. Its callback never runs on the loop, because it takes locks of JRaft. */
-  private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {
+  /**
+   * A pending request. Its callback never runs on the loop, because it takes locks of JRaft.
+   *
+   * @param renewal the nanoseconds that it may take after each progress, or 0 for a fixed deadline
+   */
+  private record Call(
+      InvokeCallback callback, Executor executor, int bytes, long deadline, long renewal) {
+    Call renewedAt(long now) {
+      return renewal > 0 && now + renewal - deadline > 0
+          ? new Call(callback, executor, bytes, now + renewal, renewal)
+          : this;
+    }
+
     void complete(@Nullable Message answer, @Nullable Throwable error) {
 
       try {
@@ -74,7 +88,12 @@ final class OutboundConnection {
 
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
-  /** The minimum assumed bandwidth, used to extend timeouts for large requests. */
+  /** With {@code tcp_mtu_probing=1}, Linux needs over 3 s to try smaller packets. */
+  private static final Duration MTU_PROBING_SILENCE = Duration.ofSeconds(5);
+
+  private static final Duration MTU_PROBING_PERIOD = Duration.ofSeconds(10);
+
+  /** Extends timeouts for large requests, for the peer's disk and for peers without notices. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1_000_000;
 
   private final Endpoint peer;
@@ -94,6 +113,12 @@ final class OutboundConnection {
   private long nextId;
   private long unansweredBytes;
   private long lastReceived;
+  private boolean stalled;
+  private long probingUntil = System.nanoTime();
+  private long transferringUntil = System.nanoTime();
+
+  /** The requests with a higher ID have moved closer to the peer since the last tick. */
+  private long advancedAfter = Long.MAX_VALUE;
 
   OutboundConnection(
       Endpoint peer,
@@ -110,6 +135,11 @@ final class OutboundConnection {
 
   InetSocketAddress address() {
     return address;
+  }
+
+  /** Tolerates a longer silence in the first seconds, except during the handshake. */
+  void allowMtuProbing() {
+    probingUntil = System.nanoTime() + MTU_PROBING_PERIOD.toNanos();
   }
 
   /** Starts connecting. The owner may be notified of a failure before this returns. */
@@ -129,6 +159,16 @@ final class OutboundConnection {
     return refused;
   }
 
+  /** Returns whether the connection was closed for its silence, after the handshake. */
+  boolean hasStalled() {
+    return stalled;
+  }
+
+  /** Returns whether part of a frame has just arrived, at either end. */
+  boolean isTransferring() {
+    return isReady() && System.nanoTime() - transferringUntil < 0;
+  }
+
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
     Channel on = ready;
     if (on == null) {
@@ -139,7 +179,7 @@ final class OutboundConnection {
     }
     Executor chosen = callback.executor() == null ? callbacks : callback.executor();
     long deadline = System.nanoTime() + timeout.toNanos();
-    on.eventLoop().execute(() -> begin(on, request, callback, chosen, deadline));
+    on.eventLoop().execute(() -> begin(on, request, callback, chosen, timeout, deadline));
   }
 
   void close() {
@@ -149,15 +189,22 @@ final class OutboundConnection {
   }
 
   private void begin(
-      Channel on, Message request, InvokeCallback callback, Executor executor, long deadline) {
+      Channel on,
+      Message request,
+      InvokeCallback callback,
+      Executor executor,
+      Duration timeout,
+      long deadline) {
     int bytes = request.getSerializedSize();
     if (over) {
-      new Call(callback, executor, bytes, deadline).complete(null, lost());
+      new Call(callback, executor, bytes, deadline, 0).complete(null, lost());
       return;
     }
     long id = ++nextId;
     unansweredBytes += bytes;
-    calls.put(id, new Call(callback, executor, bytes, deadline + transferAllowance()));
+    long renewal = RequestPriority.isTransfer(request) ? timeout.toNanos() + allowance(bytes) : 0;
+    calls.put(
+        id, new Call(callback, executor, bytes, deadline + allowance(unansweredBytes), renewal));
     on.writeAndFlush(new LinkFrame.Request(id, request))
         .addListener(
             (ChannelFuture sent) -> {
@@ -171,9 +218,9 @@ final class OutboundConnection {
             });
   }
 
-  /** Returns the extra time allowed for transferring the pending requests. */
-  private long transferAllowance() {
-    return TimeUnit.SECONDS.toNanos(unansweredBytes) / SLOWEST_BYTES_PER_SECOND;
+  /** Returns the extra time allowed for transferring {@code bytes}. */
+  private static long allowance(long bytes) {
+    return TimeUnit.SECONDS.toNanos(bytes) / SLOWEST_BYTES_PER_SECOND;
   }
 
   private void end(long id, @Nullable Message answer, @Nullable Throwable error) {
@@ -221,6 +268,8 @@ final class OutboundConnection {
       return;
     }
     long now = System.nanoTime();
+    calls.replaceAll((id, call) -> id > advancedAfter ? call.renewedAt(now) : call);
+    advancedAfter = Long.MAX_VALUE;
     List<Long> late = new ArrayList<>();
     calls.forEach(
         (id, call) -> {
@@ -229,7 +278,7 @@ final class OutboundConnection {
           }
         });
     long silent = now - lastReceived;
-    long longest = options.stalledAfter().toNanos() + transferAllowance();
+    long longest = options.stalledAfter().toNanos() + allowance(unansweredBytes);
     late.forEach(
         id ->
             end(
@@ -237,7 +286,10 @@ final class OutboundConnection {
                 null,
                 new InvokeTimeoutException(
                     "the request to " + options.nameOf(peer) + " timed out")));
-    if (silent > longest) {
+    boolean probing =
+        ready == on && now - probingUntil < 0 && silent < MTU_PROBING_SILENCE.toNanos();
+    if (silent > longest && !probing) {
+      stalled = ready == on;
       reason = "no response for " + DurationText.display(Duration.ofNanos(silent));
       close();
       return;
@@ -265,11 +317,33 @@ final class OutboundConnection {
 
   /** Handles frames from the peer. */
   private final class ResponseHandler extends SimpleChannelInboundHandler<LinkFrame> {
+    /** Whether the current read has completed a frame. */
+    private boolean frameRead;
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+      if (!frameRead && isReady()) {
+        partArrived();
+      }
+      frameRead = false;
+      ctx.fireChannelReadComplete();
+    }
+
+    private void partArrived() {
+      lastReceived = System.nanoTime();
+      transferringUntil = lastReceived + options.stalledAfter().toNanos() / 2;
+    }
+
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
       lastReceived = System.nanoTime();
+      frameRead = true;
       if (frame instanceof LinkFrame.Response response) {
+        advancedAfter = Math.min(advancedAfter, response.id());
         end(response.id(), response.content(), null);
+      } else if (frame instanceof LinkFrame.Failure notice && ProgressNotice.is(notice)) {
+        advancedAfter = Math.min(advancedAfter, ProgressNotice.lastComplete(notice));
+        partArrived();
       } else if (frame instanceof LinkFrame.Failure failure) {
         end(
             failure.id(),

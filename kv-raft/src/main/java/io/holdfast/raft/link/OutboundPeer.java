@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * carries client messages between the servers.
  *
  * <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent
- * connection closes both; the bulk connection can reconnect alone.
+ * connection closes both, unless a transfer that is still moving may have crowded it out. The bulk
+ * connection can reconnect alone.
  *
  * <p>Any thread may send or check the connection. Other state is confined to one event loop.
  */
@@ -48,6 +49,7 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   private final Bootstrap bootstrap;
   private final Executor callbacks;
   private final PeerLocator locator;
+  private final RepeatedStalls stalls = new RepeatedStalls();
 
   /** Null between connection attempts. */
   private volatile @Nullable OutboundConnection bulk;
@@ -59,6 +61,8 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
 
   private boolean closed;
   private boolean bulkConnected;
+  private boolean bulkStalled;
+  private boolean messagesStalled;
   private boolean pausing;
   private Backoff backoff = newBackoff();
   private State state = State.NEW;
@@ -116,6 +120,9 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     OutboundConnection known = urgent;
     if (!closed && messages == null && known != null && known.isReady()) {
       var third = new OutboundConnection(peer, known.address(), options, callbacks, this);
+      if (messagesStalled) {
+        third.allowMtuProbing();
+      }
       messages = third;
       third.open(bootstrap);
     }
@@ -133,9 +140,21 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   }
 
   private void connect() {
-    if (!pausing && needsAddress()) {
-      locator.search();
+    if (pausing) {
+      return;
     }
+    OutboundConnection first = bulk;
+    if (needsAddress()) {
+      locator.search();
+    } else if (!closed && urgent == null && first != null && first.isReady()) {
+      connectUrgent(first.address());
+    }
+  }
+
+  private void connectUrgent(InetSocketAddress address) {
+    var second = new OutboundConnection(peer, address, options, callbacks, this);
+    urgent = second;
+    second.open(bootstrap);
   }
 
   @Override
@@ -152,6 +171,10 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   @Override
   public void found(InetSocketAddress address) {
     var first = new OutboundConnection(peer, address, options, callbacks, this);
+    if (bulkStalled && urgent != null) {
+      // Heartbeats still pass, so its predecessor may have lost only large packets.
+      first.allowMtuProbing();
+    }
     bulk = first;
     bulkConnected = false;
     first.open(bootstrap);
@@ -172,9 +195,7 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     if (which != bulk) {
       reached();
     } else if (urgent == null) {
-      var second = new OutboundConnection(peer, which.address(), options, callbacks, this);
-      urgent = second;
-      second.open(bootstrap);
+      connectUrgent(which.address());
     } else {
       backoff = newBackoff();
       logger.info(
@@ -195,6 +216,7 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   public void ended(OutboundConnection which, String reason, boolean rejected) {
     if (which == messages) {
       messages = null;
+      messagesStalled = which.hasStalled();
       return;
     }
     if (rejected) {
@@ -207,14 +229,36 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     }
     if (which == urgent) {
       urgent = null;
-      close(bulk);
+      stalls.reset();
+      OutboundConnection other = bulk;
+      if (!rejected && other != null && other.isTransferring()) {
+        scheduleReconnect();
+      } else {
+        close(other);
+      }
     } else {
       bulk = null;
+      bulkStalled = which.hasStalled();
+      if (bulkStalled) {
+        logStall(reason);
+      }
       if (!bulkConnected) {
         // Heartbeats alone would sustain a leader that cannot replicate.
         close(urgent);
       }
       scheduleReconnect();
+    }
+  }
+
+  private void logStall(String reason) {
+    OutboundConnection heartbeats = urgent;
+    if (heartbeats != null && heartbeats.isReady() && stalls.warnsOf(System.nanoTime())) {
+      logger.warn(
+          "Replication from {} to {} keeps failing while heartbeats pass: {}. The network may drop"
+              + " large packets: check the MTU between the nodes, and set net.ipv4.tcp_mtu_probing=1",
+          options.ownName(),
+          options.nameOf(peer),
+          reason);
     }
   }
 

@@ -14,6 +14,9 @@ import com.google.protobuf.Message;
  * entries that the follower has already acknowledged.
  */
 final class RequestPriority {
+  /** Above the size of any question about a node's state. */
+  private static final int MIN_TRANSFER_BYTES = 4096;
+
   private RequestPriority() {}
 
   static boolean of(Message request) {
@@ -33,5 +36,16 @@ final class RequestPriority {
     return request instanceof BytesValue bytes
         && !bytes.getValue().isEmpty()
         && bytes.getValue().byteAt(0) == PeerLink.SERVER_MESSAGE;
+  }
+
+  /**
+   * Returns whether a request waits for as long as it moves towards the peer. After a timeout, its
+   * copy would only queue behind it. Other requests keep their deadline, because a caller such as
+   * {@code status} needs a prompt result.
+   */
+  static boolean isTransfer(Message request) {
+    return request instanceof AppendEntriesRequest append
+        ? !isHeartbeat(append)
+        : request.getSerializedSize() >= MIN_TRANSFER_BYTES;
   }
 }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -21,6 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class FaultProxy implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int THROTTLED_CHUNK_BYTES = 16 << 10;
+
+  private static final int MAX_SMALL_PACKET_BYTES = 1400;
 
   /** What happens to replies. */
   public enum Replies {
@@ -43,12 +46,16 @@ public final class FaultProxy implements AutoCloseable {
   private volatile CountDownLatch affected = new CountDownLatch(1);
   private volatile boolean refusing;
   private volatile int delayMillis;
-  private volatile long bytesPerSecond;
 
   /** The sockets that one direction reads from, and the bandwidth that they share. */
   private static final class Direction {
     final Set<Socket> sources = ConcurrentHashMap.newKeySet();
     volatile boolean held;
+    volatile long bytesPerSecond;
+
+    /** How long a connection stalls at its first large packet, or 0 if those pass. */
+    volatile long largePacketNanos;
+
     private long freeAt = System.nanoTime();
 
     /** Reserves transmission time, and returns the nanoseconds until it ends. */
@@ -118,6 +125,17 @@ public final class FaultProxy implements AutoCloseable {
     fromTarget.held = true;
   }
 
+  /** Holds requests, and forwards replies. */
+  public void holdRequests() {
+    fromClients.held = true;
+  }
+
+  /** Ends holds, and no other fault. */
+  public void release() {
+    fromClients.held = false;
+    fromTarget.held = false;
+  }
+
   /** Holds replies, and forwards requests. */
   public void holdReplies() {
     fromTarget.held = true;
@@ -141,7 +159,32 @@ public final class FaultProxy implements AutoCloseable {
 
   /** Limits the rate of each direction, which all connections share. */
   public void throttle(long bytesPerSecond) {
-    this.bytesPerSecond = bytesPerSecond;
+    throttleRequests(bytesPerSecond);
+    throttleReplies(bytesPerSecond);
+  }
+
+  /** Limits the rate of requests alone. */
+  public void throttleRequests(long bytesPerSecond) {
+    fromClients.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Limits the rate of replies alone. */
+  public void throttleReplies(long bytesPerSecond) {
+    fromTarget.bytesPerSecond = bytesPerSecond;
+  }
+
+  /**
+   * Acts like a path with too small an MTU: the requests of each connection stop at their first
+   * large packet, until {@link #heal} or until the sender would have tried smaller ones, after
+   * {@code probing}.
+   */
+  public void dropLargeRequests(Duration probing) {
+    fromClients.largePacketNanos = probing.toNanos();
+  }
+
+  /** Like {@link #dropLargeRequests}, for replies. */
+  public void dropLargeReplies(Duration probing) {
+    fromTarget.largePacketNanos = probing.toNanos();
   }
 
   /** Resets new connections. */
@@ -161,14 +204,15 @@ public final class FaultProxy implements AutoCloseable {
     fromTarget.sources.forEach(FaultProxy::reset);
   }
 
-  /** Ends holds, delays, throttling and refusals, and resets stalled connections. */
+  /** Ends holds, delays, throttling, packet loss and refusals, and resets stalled connections. */
   public void heal() {
     stalled.forEach(FaultProxy::reset);
     stalled.clear();
     delayMillis = 0;
-    bytesPerSecond = 0;
-    fromClients.held = false;
-    fromTarget.held = false;
+    throttle(0);
+    dropLargeRequests(Duration.ZERO);
+    dropLargeReplies(Duration.ZERO);
+    release();
     refusing = false;
   }
 
@@ -209,9 +253,15 @@ public final class FaultProxy implements AutoCloseable {
 
   private void forward(Socket from, Socket to, Direction direction) {
     var chunk = new byte[CHUNK_BYTES];
+    boolean probed = false;
     try (from;
         to) {
-      for (int length = read(from, chunk); length >= 0; length = read(from, chunk)) {
+      for (int length = read(from, direction, chunk);
+          length >= 0;
+          length = read(from, direction, chunk)) {
+        if (!probed && length > MAX_SMALL_PACKET_BYTES) {
+          probed = awaitProbing(from, direction);
+        }
         awaitDelivery(from, direction, length);
         if (direction == fromTarget) {
           reply(chunk, length, to);
@@ -224,15 +274,25 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
+  /** Returns whether the sender has switched to small packets, which it then keeps. */
+  private static boolean awaitProbing(Socket from, Direction direction)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < direction.largePacketNanos && !from.isClosed()) {
+      TimeUnit.MILLISECONDS.sleep(5);
+    }
+    return direction.largePacketNanos > 0;
+  }
+
   /** Small chunks let connections share a limited rate fairly. */
-  private int read(Socket from, byte[] chunk) throws IOException {
-    int max = bytesPerSecond > 0 ? THROTTLED_CHUNK_BYTES : chunk.length;
+  private static int read(Socket from, Direction direction, byte[] chunk) throws IOException {
+    int max = direction.bytesPerSecond > 0 ? THROTTLED_CHUNK_BYTES : chunk.length;
     return from.getInputStream().read(chunk, 0, max);
   }
 
   private void awaitDelivery(Socket from, Direction direction, int length)
       throws InterruptedException, IOException {
-    long rate = bytesPerSecond;
+    long rate = direction.bytesPerSecond;
     long nanos = rate > 0 ? direction.reserve(TimeUnit.SECONDS.toNanos(length) / rate) : 0;
     long due = System.nanoTime() + nanos + TimeUnit.MILLISECONDS.toNanos(delayMillis);
     // Thread.sleep rounds up to milliseconds on Java 17.

@@ -12,8 +12,10 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.storage.SnapshotFolder;
 import java.io.IOException;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -30,13 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotCopy extends SnapshotCopier {
   private static final Log logger = Log.of(SnapshotCopy.class);
 
-  /** Well above the time a healthy disk needs for one chunk. */
-  private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
+  /** Outlasts a reconnect, so that a short stall does not discard what has been downloaded. */
+  private static final int MAX_CHUNK_ATTEMPTS = 10;
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** The leader verifies the whole file before sending the first chunk. */
-  private static final Duration FIRST_CHUNK_TIMEOUT = Duration.ofMinutes(2);
+  /**
+   * The leader verifies the whole file before sending the first chunk, and a thin link takes long
+   * for each. The transport notices a silent leader much sooner.
+   */
+  private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(2);
 
   private final SnapshotFolder folder;
   private final SnapshotSource source;
@@ -112,7 +117,7 @@ final class SnapshotCopy extends SnapshotCopier {
     try (var draft = folder.beginCopy()) {
       boolean whole = false;
       while (!whole && !cancelled) {
-        GetFileResponse chunk = chunk(copied);
+        GetFileResponse chunk = chunkWithRetries(copied);
         byte[] bytes = chunk.getData().toByteArray();
         if (bytes.length == 0 && !chunk.getEof()) {
           throw new IOException(source + " returned no data at byte " + copied);
@@ -135,6 +140,22 @@ final class SnapshotCopy extends SnapshotCopier {
         DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
+  private GetFileResponse chunkWithRetries(long offset) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return chunk(offset);
+      } catch (CompletionException e) {
+        // Without a first chunk there is nothing to keep.
+        if (offset == 0
+            || attempt == MAX_CHUNK_ATTEMPTS
+            || !(e.getCause() instanceof SocketException)) {
+          throw e;
+        }
+        backOff();
+      }
+    }
+  }
+
   @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
   private GetFileResponse chunk(long offset) {
     var request =
@@ -154,13 +175,16 @@ final class SnapshotCopy extends SnapshotCopier {
     client.getFile(
         source.leader().endpoint(),
         request,
-        (int) (offset == 0 ? FIRST_CHUNK_TIMEOUT : CHUNK_TIMEOUT).toMillis(),
+        (int) CHUNK_TIMEOUT.toMillis(),
         new RpcResponseClosureAdapter<GetFileResponse>() {
           @Override
           public void run(Status status) {
             GetFileResponse response = getResponse();
             if (status.isOk() && response != null) {
               answer.complete(response);
+            } else if (status.getRaftError() == RaftError.EINTERNAL) {
+              // JRaft's code for a failure of the transport.
+              answer.completeExceptionally(new SocketException(source + ": " + status));
             } else {
               answer.completeExceptionally(new IOException(source + ": " + status));
             }

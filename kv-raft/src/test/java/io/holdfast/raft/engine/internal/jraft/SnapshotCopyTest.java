@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,11 +92,11 @@ class SnapshotCopyTest {
   }
 
   /** Copies by asking the leader's folder, whose answers pass through {@code way}. */
-  private SnapshotCopy copy(UnaryOperator<GetFileResponse> way) throws InterruptedException {
+  private SnapshotCopy copy(Function<GetFileResponse, Message> way) throws InterruptedException {
     return copy(new SnapshotChunks(leaders), way);
   }
 
-  private SnapshotCopy copy(SnapshotChunks chunks, UnaryOperator<GetFileResponse> way)
+  private SnapshotCopy copy(SnapshotChunks chunks, Function<GetFileResponse, Message> way)
       throws InterruptedException {
     var client =
         (RaftClientService)
@@ -353,5 +353,18 @@ class SnapshotCopyTest {
     for (String wrong : List.of("", "remote://node-1/7", "remote://node-1:0/", "x://node-1:0/7")) {
       assertThrows(IllegalArgumentException.class, () -> SnapshotSource.of(wrong), wrong);
     }
+  }
+
+  @Test
+  void shouldContinueAtTheSameByteAfterALostConnection() throws Exception {
+    Message lost = ErrorResponse.newBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()).build();
+
+    SnapshotCopy copy = copy(answer -> asked.size() == 2 ? lost : answer);
+
+    assertTrue(copy.isOk(), copy::toString);
+    assertArrayEquals(content(1), own.latest().orElseThrow().content().readAllBytes());
+    assertEquals(
+        List.of(0L, 1L, 1L, 2L),
+        asked.stream().map(each -> each.getOffset() / SnapshotChunks.MAX_BYTES).toList());
   }
 }

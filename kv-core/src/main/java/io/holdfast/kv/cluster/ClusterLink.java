@@ -21,6 +21,11 @@ public interface ClusterLink {
    */
   String leader();
 
+  /** Returns the name of the other node whose heartbeats are arriving, or an empty string. */
+  default String activeLeader() {
+    return "";
+  }
+
   /** Returns the names of the other members. */
   List<String> peers();
 

@@ -16,4 +16,7 @@ public record NodeFinding(String node, String kind, String text) {
 
   /** The store's time is ahead of the leader's clock. */
   public static final String TIME_AHEAD = "time-ahead";
+
+  /** The node receives the heartbeats of the leader that the text names. Not a problem. */
+  public static final String ACTIVE_LEADER = "active-leader";
 }

@@ -49,6 +49,10 @@ public final class NodeFindings {
     if (!others.isEmpty()) {
       found.add(new NodeFinding(name, NodeFinding.OTHER_CLUSTER, String.join(", ", others)));
     }
+    String leader = link == null ? "" : link.activeLeader();
+    if (!leader.isEmpty()) {
+      found.add(new NodeFinding(name, NodeFinding.ACTIVE_LEADER, leader));
+    }
     timeAhead().ifPresent(text -> found.add(new NodeFinding(name, NodeFinding.TIME_AHEAD, text)));
     return found;
   }

@@ -64,6 +64,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final PeerLink link;
   private final ReadIndexGuard reads;
   private final ReadRounds rounds;
+  private final LeaderMonitor monitor;
   private final Voters voters;
   private final ReplyThreads replies = new ReplyThreads();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -85,7 +86,8 @@ public final class EngineGroup implements ConsensusGroup {
     this.snapshots = storage.snapshots();
     this.reads = new ReadIndexGuard(node, storage.vote());
     this.rounds = new ReadRounds(reads, self, link, this, replica);
-    this.voters = new JRaftVoters(node, link, storage.vote(), sole, rounds);
+    this.monitor = new LeaderMonitor(link);
+    this.voters = new JRaftVoters(node, link, storage.vote(), sole, rounds, monitor);
     this.transfers = transfers;
     this.link = link;
   }
@@ -123,8 +125,7 @@ public final class EngineGroup implements ConsensusGroup {
     }
     group.vote.allowWaiting();
     group.rounds.start();
-    var monitor = new LeaderMonitor(link);
-    options.electEarlyIf(node, monitor::isLeaderGone);
+    options.electEarlyIf(node, group.monitor::isLeaderGone);
     link.serve(
         new JRaftRequestHandler(
             (RaftServerService) node,
@@ -135,7 +136,7 @@ public final class EngineGroup implements ConsensusGroup {
             group.rounds,
             snapshots.chunks(),
             start,
-            monitor,
+            group.monitor,
             machine::isLoading));
     settings.founders().stream()
         .filter(each -> !each.equals(settings.self()))

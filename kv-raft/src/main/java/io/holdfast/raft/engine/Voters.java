@@ -39,4 +39,9 @@ public interface Voters {
 
   /** Returns whether {@code peer} is connected, and starts connecting if not. */
   boolean reaches(Member peer);
+
+  /** Returns the other node whose heartbeats are arriving, even if it is not reachable, or null. */
+  default @Nullable Member activeLeader() {
+    return null;
+  }
 }

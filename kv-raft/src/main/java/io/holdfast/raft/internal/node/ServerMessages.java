@@ -51,6 +51,12 @@ public final class ServerMessages implements ClusterLink {
     return leader == null ? "" : nameOf(leader);
   }
 
+  @Override
+  public String activeLeader() {
+    Member leader = log.voters().activeLeader();
+    return leader == null ? "" : nameOf(leader);
+  }
+
   private String nameOf(Member member) {
     return book.roster()
         .node(member.number())

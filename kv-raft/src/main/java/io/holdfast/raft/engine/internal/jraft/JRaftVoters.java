@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
@@ -28,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  * then stops it. A new node instead catches up before the configuration change starts.
  */
 public record JRaftVoters(
-    Node node, PeerLink link, VoteFile vote, SoleVoter configurations, ReadRounds reads)
+    Node node,
+    PeerLink link,
+    VoteFile vote,
+    SoleVoter configurations,
+    ReadRounds reads,
+    LeaderMonitor monitor)
     implements Voters {
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -101,6 +107,12 @@ public record JRaftVoters(
   @Override
   public boolean reaches(Member peer) {
     return link.isConnected(peer.endpoint());
+  }
+
+  @Override
+  public @Nullable Member activeLeader() {
+    Endpoint leader = monitor.activeLeader();
+    return leader == null ? null : Member.at(leader);
   }
 
   private static @Nullable String reason(Status status) {

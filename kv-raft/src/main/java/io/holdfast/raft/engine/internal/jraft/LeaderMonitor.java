@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.raft.link.PeerLink;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderMonitor {
   private record Peer(String id, long term, Endpoint endpoint) {}
 
+  private record Contact(Endpoint leader, long nanos) {}
+
+  /** Several heartbeats, but too short to vouch for a leader that has failed. */
+  private static final Duration RECENT = Duration.ofMillis(500);
+
   private final PeerLink link;
+
+  private volatile @Nullable Contact contact;
 
   /** The last leader, or the candidate that this node has since supported. */
   private volatile @Nullable Peer expected;
@@ -31,7 +39,13 @@ public final class LeaderMonitor {
   /** Records a handled request and its immediate response, if any. */
   void observe(Message request, @Nullable Message response) {
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
-      expect(append.getServerId(), append.getTerm());
+      Peer sender = expect(append.getServerId(), append.getTerm());
+      boolean deposed =
+          response instanceof RpcRequests.AppendEntriesResponse reply
+              && reply.getTerm() > append.getTerm();
+      if (!deposed) {
+        contact = new Contact(sender.endpoint(), System.nanoTime());
+      }
     } else if (request instanceof RpcRequests.RequestVoteRequest vote
         && response instanceof RpcRequests.RequestVoteResponse result
         && result.getGranted()) {
@@ -44,11 +58,13 @@ public final class LeaderMonitor {
     resignedTerm.accumulateAndGet(term, Math::max);
   }
 
-  private void expect(String id, long term) {
+  private Peer expect(String id, long term) {
     Peer known = expected;
     if (known == null || known.term() != term || !known.id().equals(id)) {
-      expected = new Peer(id, term, PeerId.parsePeer(id).getEndpoint());
+      known = new Peer(id, term, PeerId.parsePeer(id).getEndpoint());
+      expected = known;
     }
+    return known;
   }
 
   /** Returns whether there is no connected leader or candidate to wait for. */
@@ -57,5 +73,13 @@ public final class LeaderMonitor {
     return known == null
         || known.term() <= resignedTerm.get()
         || !link.isConnected(known.endpoint());
+  }
+
+  /** Returns the leader whose heartbeat or entries have just arrived, or null. */
+  @Nullable Endpoint activeLeader() {
+    Contact last = contact;
+    return last != null && System.nanoTime() - last.nanos() < RECENT.toNanos()
+        ? last.leader()
+        : null;
   }
 }

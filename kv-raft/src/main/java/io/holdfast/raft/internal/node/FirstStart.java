@@ -27,11 +27,6 @@ import org.jspecify.annotations.Nullable;
  * and a member of a running cluster never agrees.
  */
 public final class FirstStart {
-  /** How many election timeouts a cluster gets to elect a leader, or to notice that it has none. */
-  private static final int ELECTIONS = 4;
-
-  private static final long RETRY_MILLIS = 200;
-
   /** The term that a restore or recovery writes. A store raises it before it serves. */
   private static final long RESTORED_TERM = 1;
 
@@ -101,41 +96,17 @@ public final class FirstStart {
     }
   }
 
-  /** A majority without a leader is about to elect one, and a minority is about to lose its own. */
+  /** One running node is enough: the others may be restarting while a supervisor retries. */
   private void checkRestored() throws InterruptedException {
     List<PeerView> views = expecting();
-    long end = System.nanoTime() + ELECTIONS * cluster.electionTimeout().toNanos();
-    while (true) {
-      PeerView led = views.stream().filter(view -> view.leader() != 0).findFirst().orElse(null);
-      boolean late = System.nanoTime() - end >= 0;
-      if (led != null && (late || isMajority(led, views))) {
-        throw new DirectoryRefusedException(
-            ("cannot start the restored or recovered data in %s: %s has a leader and expects node"
-                    + " '%s'. To keep that cluster's data, move this directory aside and run 'holdfast"
-                    + " cluster heal %3$s'; to replace its data, first stop all of its nodes")
-                .formatted(folder, led.describe(), cluster.self()));
-      }
-      if (late || (led == null && !hasMajority(views))) {
-        return;
-      }
-      Thread.sleep(RETRY_MILLIS);
-      views = expecting();
+    if (!views.isEmpty()) {
+      throw new DirectoryRefusedException(
+          ("cannot start the restored or recovered data in %s: %s is running and expects node"
+                  + " '%s'. Stop this node's supervisor. To keep that cluster's data, move this directory"
+                  + " aside and run 'holdfast cluster heal %3$s'; to replace its data, first stop all of"
+                  + " its nodes")
+              .formatted(folder, views.get(0).describe(), cluster.self()));
     }
-  }
-
-  private static boolean hasMajority(List<PeerView> views) {
-    return views.stream().anyMatch(view -> isMajority(view, views));
-  }
-
-  private static boolean isMajority(PeerView of, List<PeerView> views) {
-    long running =
-        views.stream()
-            .filter(view -> view.cluster().equals(of.cluster()))
-            .map(view -> view.node().member().number())
-            .filter(of.voters()::contains)
-            .distinct()
-            .count();
-    return running > of.voters().size() / 2;
   }
 
   /** Returns the views of the running nodes whose member list has this node. */

@@ -23,6 +23,7 @@ import io.holdfast.net.remote.internal.bucket.PlainWrites;
 import io.holdfast.net.remote.internal.bucket.Reads;
 import io.holdfast.net.remote.internal.bucket.RemoteBucket;
 import io.holdfast.net.remote.internal.bucket.RequestNumbers;
+import io.holdfast.net.remote.internal.bucket.RollbackDetector;
 import io.holdfast.net.remote.internal.bucket.Writes;
 import io.holdfast.net.remote.internal.connection.DeferredStore;
 import io.holdfast.net.remote.internal.connection.InfoRequest;
@@ -93,16 +94,17 @@ public final class RemoteStore implements KeyValueStore {
         holdfast
             ? new HoldfastReads(requester, consumers)
             : new PlainReads(requester, streams, consumers, digests);
+    var rollbacks = new RollbackDetector();
     this.writes =
         holdfast
-            ? new HoldfastWrites(requester, transport, numbers, options.requestTimeout())
+            ? new HoldfastWrites(requester, transport, numbers, rollbacks, options.requestTimeout())
             : new PlainWrites(requester, numbers, reads, streams, features);
     this.direct =
         holdfast
             ? new RemoteBucket.Direct(
                 new HoldfastReads(requester.direct(), consumers),
                 new HoldfastWrites(
-                    requester.direct(), transport, numbers, options.requestTimeout()))
+                    requester.direct(), transport, numbers, rollbacks, options.requestTimeout()))
             : new RemoteBucket.Direct(
                 new PlainReads(requester.direct(), streams, consumers, digests),
                 new PlainWrites(requester.direct(), numbers, reads, streams, features));

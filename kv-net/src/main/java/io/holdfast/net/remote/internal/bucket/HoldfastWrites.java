@@ -57,13 +57,19 @@ public final class HoldfastWrites implements Writes {
   private final CallSender requester;
   private final Transport transport;
   private final RequestNumbers numbers;
+  private final RollbackDetector rollbacks;
   private final long timeoutMillis;
 
   public HoldfastWrites(
-      CallSender requester, Transport transport, RequestNumbers numbers, Duration timeout) {
+      CallSender requester,
+      Transport transport,
+      RequestNumbers numbers,
+      RollbackDetector rollbacks,
+      Duration timeout) {
     this.requester = requester;
     this.transport = transport;
     this.numbers = numbers;
+    this.rollbacks = rollbacks;
     this.timeoutMillis = timeout.toMillis();
   }
 
@@ -132,6 +138,7 @@ public final class HoldfastWrites implements Writes {
             transaction.conditions(),
             messages.length(),
             messages);
+    RollbackDetector.Write write = rollbacks.begin(bucket);
     return requester
         .send(
             call.changing(bucket, transaction.operations())
@@ -142,7 +149,7 @@ public final class HoldfastWrites implements Writes {
               if (failure != null) {
                 throw Failures.translate(failure);
               }
-              return result(TxnReply.read(StreamClient.result(reply, bucket)));
+              return result(TxnReply.read(StreamClient.result(reply, bucket)), write);
             });
   }
 
@@ -216,8 +223,10 @@ public final class HoldfastWrites implements Writes {
     }
   }
 
-  private static Transaction.Result result(TxnReply reply) {
+  private static Transaction.Result result(TxnReply reply, RollbackDetector.Write write) {
     if (reply instanceof TxnReply.Committed committed) {
+      write.acknowledged(
+          committed.incarnation(), committed.firstRevision(), committed.operations());
       return new Transaction.Result.Committed(
           committed.incarnation(), committed.firstRevision(), committed.operations());
     }

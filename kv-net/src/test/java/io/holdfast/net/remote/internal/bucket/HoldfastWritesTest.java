@@ -34,7 +34,11 @@ class HoldfastWritesTest {
         };
     var writes =
         new HoldfastWrites(
-            sender, new FakeTransport(), new RequestNumbers("client"), Duration.ofSeconds(5));
+            sender,
+            new FakeTransport(),
+            new RequestNumbers("client"),
+            new RollbackDetector(),
+            Duration.ofSeconds(5));
     var put = Operation.Put.of("k", Bytes.wrap(new byte[bytes]));
 
     var unused =

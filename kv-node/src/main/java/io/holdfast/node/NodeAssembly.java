@@ -11,6 +11,7 @@ import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.extension.AdminService;
 import io.holdfast.net.extension.ClusterService;
 import io.holdfast.net.extension.ExtensionService;
+import io.holdfast.net.extension.InfoReply;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
@@ -247,15 +248,18 @@ final class NodeAssembly {
             reports::collectFindings));
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
+    StorageView disk = storage.view();
+    if (disk != null && !disk.cluster().equals(disk.directoryId())) {
+      advertiser.setCluster(disk.cluster());
+    }
     services.add(
-        node.cluster().isEmpty()
-            ? new ExtensionService(node.store(), scheduler, options.maxPayload())
-            : new ExtensionService(
-                node.store(),
-                scheduler,
-                options.maxPayload(),
-                advertiser::leader,
-                advertiser::cluster));
+        new ExtensionService(
+            node.store(),
+            scheduler,
+            options.maxPayload(),
+            advertiser::leader,
+            node.cluster().isEmpty() ? () -> InfoReply.STANDALONE : advertiser::cluster,
+            disk == null ? "" : disk.directoryId()));
     NatsServer server =
         NatsServer.start(options, node.store(), node.clusterSize(), reports.link(), services);
     reports.serving(server, settings.access());

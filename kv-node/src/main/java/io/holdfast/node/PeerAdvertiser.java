@@ -23,6 +23,11 @@ final class PeerAdvertiser {
     return cluster;
   }
 
+  /** Sets the stored ID, because clients connect before the first status has been read. */
+  void setCluster(String id) {
+    cluster = id;
+  }
+
   /** Returns the leader's client address, or an empty string if it is this node or unknown. */
   String leader() {
     return leader;

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.DiskSpeed;
 import io.holdfast.raft.internal.disk.NodeStorage;
@@ -70,6 +71,12 @@ public final class StorageView {
   public String cluster() {
     String id = Birth.idIn(storage.directory().birth());
     return id.isEmpty() ? storage.directory().identity().clusterId() : id;
+  }
+
+  /** Returns the directory's ID, which a standalone store keeps when it becomes a cluster. */
+  @Internal
+  public String directoryId() {
+    return storage.directory().identity().clusterId();
   }
 
   /** Returns the node's stored ID, such as {@code node-1}. */

@@ -36,6 +36,7 @@ public final class ExtensionService implements RequestService {
   private final ReadHandler reads;
   private final Supplier<String> leader;
   private final Supplier<String> cluster;
+  private final String directoryId;
 
   /**
    * Creates the service for a standalone server.
@@ -69,6 +70,22 @@ public final class ExtensionService implements RequestService {
       int maxReplyBytes,
       Supplier<String> leader,
       Supplier<String> cluster) {
+    this(store, readers, maxReplyBytes, leader, cluster, "");
+  }
+
+  /**
+   * Creates the service for a server that also names its data directory.
+   *
+   * @param directoryId the directory's ID, or empty for a store in memory
+   */
+  public ExtensionService(
+      LocalStore store,
+      Executor readers,
+      int maxReplyBytes,
+      Supplier<String> leader,
+      Supplier<String> cluster,
+      String directoryId) {
+    this.directoryId = directoryId;
     this.leader = leader;
     this.cluster = cluster;
     this.store = store;
@@ -177,7 +194,7 @@ public final class ExtensionService implements RequestService {
             leader.get(),
             cluster.get(),
             store.view().lockDelay(store.leaseNow().nanos()).toMillis())
-        .toReply();
+        .toReply(directoryId);
   }
 
   /** Returns the error reply, and logs denials and internal errors. */

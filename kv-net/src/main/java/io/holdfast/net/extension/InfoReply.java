@@ -48,6 +48,11 @@ public record InfoReply(
 
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
+    return toReply("");
+  }
+
+  /** Also encodes the ID of the server's data directory, unless that is empty. */
+  Bytes toReply(String directoryId) {
     return JsonBody.of(
         body ->
             body.number("version", version)
@@ -56,7 +61,8 @@ public record InfoReply(
                 .optionalFlag("unready", !ready)
                 .optionalText("leader", leader)
                 .optionalText("cluster", cluster)
-                .optionalNumber("lock_delay_ms", lockDelayMillis, 0));
+                .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
+                .optionalText("directory_id", directoryId));
   }
 
   /** Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}. */

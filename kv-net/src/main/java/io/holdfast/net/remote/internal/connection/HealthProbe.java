@@ -25,7 +25,7 @@ final class HealthProbe {
   /** Bounds how long a request can be queued on a connection that is slow but not silent. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Health UNKNOWN = new Health(true, "", "");
+  private static final Health UNKNOWN = new Health(true, "", StoreId.UNKNOWN);
 
   private final Executor threads;
   private final Set<Runnable> onDenial = ConcurrentHashMap.newKeySet();
@@ -84,7 +84,7 @@ final class HealthProbe {
       } else {
         nats.flush(TIMEOUT);
         boolean ready = !nats.getServerInfo().isLameDuckMode();
-        answer.complete(new Health(ready, "", holdfast ? "" : "nats"));
+        answer.complete(new Health(ready, "", holdfast ? StoreId.UNKNOWN : StoreId.NATS));
       }
     } catch (TimeoutException | InterruptedException | RuntimeException e) {
       answer.completeExceptionally(e);
@@ -98,7 +98,8 @@ final class HealthProbe {
         return UNKNOWN;
       }
       var info = InfoReply.read(fields);
-      return new Health(info.ready() && !greeting.isLameDuckMode(), info.leader(), info.cluster());
+      var store = new StoreId(info.cluster(), fields.textOrEmpty("directory_id"));
+      return new Health(info.ready() && !greeting.isLameDuckMode(), info.leader(), store);
     } catch (MalformedJsonException noExtension) {
       return UNKNOWN;
     }

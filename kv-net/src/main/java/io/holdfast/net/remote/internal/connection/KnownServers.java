@@ -1,6 +1,7 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * them. Not thread-safe.
  */
 final class KnownServers {
+  private static final Log log = Log.of(KnownServers.class);
+
   /** Far above any cluster's size. Bounds the memory when members keep changing their addresses. */
   private static final int MAX_REMEMBERED = 64;
 
@@ -28,7 +31,8 @@ final class KnownServers {
   private final List<ServerUrl> configured;
   private final Map<String, ServerUrl> advertised = new LinkedHashMap<>();
   private final Map<String, History> histories = new LinkedHashMap<>();
-  private String cluster = "";
+  private StoreId store = StoreId.UNKNOWN;
+  private boolean atOwnStore;
   private @Nullable ServerIdentity identity;
 
   /** The most members that the cluster has advertised at once. */
@@ -72,6 +76,15 @@ final class KnownServers {
 
   /** Records what the server in use reports. A new cluster replaces the members of the old one. */
   void learn(Health health, ServerConnection connection) {
+    if (isOtherStore(health)) {
+      log.warn(
+          "{} is another store than the one used so far: {} instead of {}. Unless the store was"
+              + " replaced on purpose, correct the URLs or their DNS records, because both stores can"
+              + " grant the same lock",
+          connection.endpoint().url(),
+          health.store().describe(),
+          store.describe());
+    }
     ServerIdentity now = connection.identity();
     boolean same = isSameCluster(health) && (identity == null || identity.admits(now));
     if (!same) {
@@ -82,8 +95,9 @@ final class KnownServers {
     if (!same || identity == null || identity.id().isEmpty() || !now.id().isEmpty()) {
       identity = now;
     }
-    if (!health.cluster().isEmpty()) {
-      cluster = health.cluster();
+    atOwnStore = health.store().isKnown();
+    if (atOwnStore) {
+      store = health.store();
     }
     Endpoint endpoint = connection.endpoint();
     if (endpoint.configured() && !endpoint.url().isAddress()) {
@@ -109,7 +123,7 @@ final class KnownServers {
   }
 
   boolean knowsCluster() {
-    return !cluster.isEmpty();
+    return store.isKnown();
   }
 
   /**
@@ -120,8 +134,18 @@ final class KnownServers {
     return endpoint.configured() || isSameCluster(health);
   }
 
+  boolean isOtherStore(Health health) {
+    return store.differsFrom(health.store());
+  }
+
+  /** Returns false if the server in use names no store, like an empty node that waits to join. */
+  boolean isAtOwnStore() {
+    return atOwnStore;
+  }
+
   private boolean isSameCluster(Health health) {
-    return cluster.isEmpty() || health.cluster().isEmpty() || cluster.equals(health.cluster());
+    StoreId other = health.store();
+    return !store.isKnown() || !other.isKnown() || store.cluster().equals(other.cluster());
   }
 
   void succeeded(Endpoint endpoint) {

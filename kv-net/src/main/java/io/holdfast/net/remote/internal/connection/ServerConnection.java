@@ -68,9 +68,9 @@ interface ServerConnection {
    *
    * @param ready whether it accepts writes; assumed of a server that cannot tell
    * @param leader the leader's address, or empty if it is this server or unknown
-   * @param cluster identifies the store that it serves, or empty if unknown
+   * @param store the store that it serves
    */
-  record Health(boolean ready, String leader, String cluster) {}
+  record Health(boolean ready, String leader, StoreId store) {}
 
   /** Receives the events of a connection, on any thread. */
   interface Events {

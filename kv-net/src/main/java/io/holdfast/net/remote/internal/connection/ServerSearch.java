@@ -7,6 +7,7 @@ import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -56,14 +57,23 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   /** The search in progress. A timer does nothing once its search has been replaced. */
   private final class Search {
+    final StoreChange change;
     Reason reason;
     Overdue.@Nullable Renewal renewal;
 
     /** The round after which the next one has yet to be scheduled. */
     @Nullable ConnectRound<C> newest;
 
-    Search(Reason reason) {
+    Search(Reason reason, @Nullable Search replaced) {
       this.reason = reason;
+      this.change =
+          replaced == null
+              ? new StoreChange(context.scheduler().clock())
+              : replaced.change.continued();
+    }
+
+    boolean repeats() {
+      return reason.repeats() || change.isPending();
     }
   }
 
@@ -215,8 +225,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return null;
     }
     if (same == null) {
+      var next = new Search(why, search);
       stop();
-      search = new Search(why);
+      search = next;
     }
     return search;
   }
@@ -278,13 +289,30 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (!context.servers().isTrusted(connection.endpoint(), health)) {
       log.debug("Ignoring {}, which belongs to another cluster", connection.endpoint().url());
       round.reject(connection);
-    } else if (why == null || !(health.ready() || why.isOutage())) {
+    } else if (why == null || !accepts(round, health)) {
       round.reject(connection);
     } else if (late != null) {
       tryRenewal(round, connection, health, late);
     } else {
       use(round, connection, health, why);
     }
+  }
+
+  /** Returns whether a server improves on the current one, and records which store has answered. */
+  private boolean accepts(ConnectRound<C> round, Health health) {
+    Search current = Objects.requireNonNull(search);
+    Reason why = current.reason;
+    boolean other = context.servers().isOtherStore(health);
+    // The current server counts too, because a load balancer may not lead to it again.
+    if (why == Reason.UNREADY
+        && (context.servers().isAtOwnStore() || (!other && health.store().isKnown()))) {
+      current.change.ownAnswered();
+    }
+    if (!health.ready() && !why.isOutage()) {
+      return false;
+    }
+    // A late renewal or a new leader is no reason to change stores.
+    return !other || (why.compareTo(Reason.UNREADY) >= 0 && current.change.tryAccept(round));
   }
 
   private void tryRenewal(ConnectRound<C> round, C other, Health health, Overdue.Renewal late) {
@@ -330,7 +358,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     } else {
       // It holds writes until there is a leader, but the rest of the round may find one now.
       context.servers().failed(connection.endpoint());
-      var rest = new Search(Reason.UNREADY);
+      var rest = new Search(Reason.UNREADY, context.servers().isOtherStore(health) ? null : search);
       rest.newest = search == null ? null : search.newest;
       search = rest;
     }
@@ -355,13 +383,17 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (current == null) {
       return;
     }
+    if (current.change.allowAfter(round)) {
+      startRound(current, context.servers().all());
+      return;
+    }
     if (round == current.newest) {
       current.newest = null;
-      if (current.reason.repeats()) {
+      if (current.repeats()) {
         scheduleRound(current, pause());
       }
     }
-    if (current.reason.repeats() || !rounds.isEmpty()) {
+    if (current.repeats() || !rounds.isEmpty()) {
       return;
     }
     if (current.reason == Reason.FIRST && firstRetry.tryRepeat(now())) {

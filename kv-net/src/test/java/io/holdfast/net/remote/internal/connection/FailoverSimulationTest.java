@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
@@ -464,6 +465,83 @@ class FailoverSimulationTest {
           assertTrue(silent.isClosed());
           world.servers.set("n1", State.HEALTHY);
           world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  /** The client uses n1, its store also has n2, and n3 serves another store. */
+  private static void simulateTwoStores(Consumer<World> scenario) {
+    simulate(
+        "n1 n2 n3",
+        servers -> {
+          servers.clusters.put("n3", "theirs");
+          List.of("n2", "n3").forEach(host -> servers.set(host, State.DOWN));
+        },
+        world -> {
+          List.of("n2", "n3").forEach(host -> world.servers.set(host, State.HEALTHY));
+          scenario.accept(world);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUNG", "DOWN", "ISOLATED"})
+  void shouldWaitForEachElectionOfItsOwnStore(State fault) {
+    simulateTwoStores(
+        world -> {
+          for (int i = 0; i < 3; i++) {
+            List.of("n1", "n2").forEach(host -> world.servers.set(host, State.ISOLATED));
+            world.servers.set(world.current().host, fault);
+            assertEquals(NEVER, world.write());
+            List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
+            world.scheduler.advance(LEASE);
+            assertNotEquals("n3", world.current().host);
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUNG", "DOWN", "ISOLATED"})
+  void shouldChangeStoresAfterOneCallIfItsOwnStaysUnusable(State fault) {
+    simulateTwoStores(
+        world -> {
+          List.of("n1", "n2").forEach(host -> world.servers.set(host, fault));
+          assertEquals(fault != State.DOWN, world.write().equals(NEVER));
+          world.scheduler.advance(Duration.ofSeconds(12));
+          assertEquals("n3", world.current().host);
+        });
+  }
+
+  @Test
+  void shouldChangeStoresAlthoughAnUnreadyNodeKeepsDisconnecting() {
+    simulateTwoStores(
+        world -> {
+          world.servers.set("n1", State.ISOLATED);
+          world.servers.set("n2", State.HUNG);
+          for (int i = 0; i < 10 && world.current().host.equals("n1"); i++) {
+            world.current().abort();
+            world.scheduler.advance(Duration.ofSeconds(2));
+          }
+          assertEquals("n3", world.current().host);
+        });
+  }
+
+  @Test
+  void shouldNotWaitForAnEmptyNodeOfARestoredCluster() {
+    simulateTwoStores(
+        world -> {
+          world.servers.clusters.put("n2", "");
+          world.servers.set("n2", State.ISOLATED);
+          world.servers.set("n1", State.DOWN);
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @Test
+  void shouldNotSendALateRenewalToAnotherStore() {
+    simulateTwoStores(
+        world -> {
+          List.of("n1", "n2").forEach(host -> world.servers.set(host, State.STUCK));
+          assertEquals(NEVER, world.renew(LEASE));
+          List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
         });
   }
 

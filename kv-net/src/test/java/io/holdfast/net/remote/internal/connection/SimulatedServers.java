@@ -158,7 +158,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       return answer(
           Duration.ZERO,
           () -> state() != State.HUNG,
-          () -> new Health(state() != State.ISOLATED, "", clusters.getOrDefault(host, "ours")));
+          () ->
+              new Health(
+                  state() != State.ISOLATED,
+                  "",
+                  new StoreId(clusters.getOrDefault(host, "ours"), "")));
     }
 
     @Override

@@ -29,10 +29,15 @@ abstract class AdminCommand<T> implements Callable<Integer> {
   public final Integer call() throws Exception {
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var cluster = client.cluster(scheduler)) {
-      T outcome = Waiting.on(request(cluster));
+      T outcome = await(cluster);
       print(outcome, spec.commandLine().getOut());
       return exitCode(outcome, cluster, spec.commandLine().getErr());
     }
+  }
+
+  /** Sends the request and waits for its result. */
+  T await(RemoteCluster cluster) throws InterruptedException {
+    return Waiting.on(request(cluster));
   }
 
   /** Returns the exit code for a printed result, explaining a failure on {@code err}. */

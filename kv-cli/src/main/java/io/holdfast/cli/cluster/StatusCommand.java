@@ -8,12 +8,14 @@ import io.holdfast.cli.support.TerminalText;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.console.internal.inspect.RestartProblems;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,8 +42,24 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
       description =
           "Check that any one node can be restarted. Exit with 1 if a node is unreachable, not"
               + " ready, joining or leaving, cannot reach another, refuses its files or is in"
-              + " contact with another cluster, or 3 if there is no leader.")
+              + " contact with another cluster, or if the URLs lead to different stores; or"
+              + " with 3 if there is no leader.")
   private boolean check;
+
+  private CompletionStage<List<String>> stores = CompletableFuture.completedFuture(List.of());
+
+  @Override
+  ClusterStatus await(RemoteCluster cluster) throws InterruptedException {
+    if (check) {
+      stores = cluster.conflictingStores();
+    }
+    try {
+      return super.await(cluster);
+    } catch (NotFoundException standalone) {
+      List<String> others = otherClusters(List.of());
+      throw others.isEmpty() ? standalone : new NotFoundException(joined("", others), standalone);
+    }
+  }
 
   @Override
   CompletionStage<ClusterStatus> request(ClusterControl cluster) {
@@ -73,7 +92,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     if (!check) {
       return ExitCode.DONE;
     }
-    List<String> others = otherClusters(cluster);
+    List<String> others = otherClusters(Waiting.on(cluster.findings()));
     if (status.leader().isEmpty()) {
       throw new UnavailableException(
           joined("the cluster has no leader: start or reconnect a majority of its nodes", others));
@@ -98,9 +117,10 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     return ExitCode.REFUSED;
   }
 
-  private static List<String> otherClusters(RemoteCluster cluster) throws InterruptedException {
+  private List<String> otherClusters(List<NodeFinding> findings) throws InterruptedException {
     var found = new Problems();
-    found.checkFindings(Waiting.on(cluster.findings()));
+    found.checkFindings(findings);
+    found.checkStores(Waiting.on(stores));
     return found.list().stream().map(Problem::summary).toList();
   }
 

@@ -77,8 +77,10 @@ public final class StatusCommand implements Callable<Integer> {
     boolean available;
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var cluster = client.cluster(scheduler)) {
+      var stores = cluster.conflictingStores();
       boolean mayMonitor = checkNodes(cluster, problems);
       checkCredentials(cluster, problems);
+      problems.checkStores(Waiting.on(stores));
       available = problems.count(Problem.Kind.NO_LEADER) == 0;
       if (!available) {
         problems.skip("quota and buckets: there is no leader");
@@ -93,6 +95,12 @@ public final class StatusCommand implements Callable<Integer> {
             throw e;
           }
           available = false;
+          problems.skip("buckets: " + e.getMessage());
+        } catch (NotFoundException e) {
+          // A named bucket may be in the other store.
+          if (Waiting.on(stores).isEmpty()) {
+            throw e;
+          }
           problems.skip("buckets: " + e.getMessage());
         }
       }

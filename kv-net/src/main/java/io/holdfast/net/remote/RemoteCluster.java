@@ -34,7 +34,9 @@ import io.holdfast.net.extension.internal.FindingsJson;
 import io.holdfast.net.extension.internal.RestartJson;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.StoreSurvey;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.ApiFutures;
@@ -60,10 +62,12 @@ import java.util.function.Consumer;
  * call {@link #status} to see whether it was applied.
  */
 public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCloseable {
+  private final ConnectionSettings settings;
   private final Transport transport;
   private final Requester requester;
 
-  private RemoteCluster(Transport transport, Requester requester) {
+  private RemoteCluster(ConnectionSettings settings, Transport transport, Requester requester) {
+    this.settings = settings;
     this.transport = transport;
     this.requester = requester;
   }
@@ -80,10 +84,11 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    */
   public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
-    Transport transport = ReconnectingTransport.connect(options.connectionSettings());
+    ConnectionSettings settings = options.connectionSettings();
+    Transport transport = ReconnectingTransport.connect(settings);
     var requester = new Requester(transport, scheduler, options, options.listener());
     transport.addListener(requester);
-    return new RemoteCluster(transport, requester);
+    return new RemoteCluster(settings, transport, requester);
   }
 
   @Override
@@ -117,6 +122,12 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
             ClusterVerb.STATUS.subject(), body(fields -> fields.flag(RestartJson.FIELD, true)));
     return make(Call.read("check the nodes' links and files", message))
         .thenApply(RestartJson::read);
+  }
+
+  /** {@return the configured addresses with their stores if these differ, within 2 s} */
+  @Internal
+  public CompletableFuture<List<String>> conflictingStores() {
+    return StoreSurvey.conflicts(settings);
   }
 
   /** {@return the findings of the nodes that respond and run a release that reports them} */

@@ -117,6 +117,16 @@ final class ClusterProblems {
         "holdfast cluster status");
   }
 
+  static Problem ofConflictingStores(List<String> servers) {
+    return problem(
+        Kind.OTHER_CLUSTER,
+        "",
+        "The URLs lead to different stores: " + String.join(", ", servers),
+        "Each may grant the same lock. Keep only one store's addresses in the clients' URLs and DNS"
+            + " records. To compare the stores, run on each",
+        "holdfast kv ls");
+  }
+
   static Problem ofLockDelay(String bucket, Duration left) {
     return new Problem(
         Kind.LOCK_DELAY,

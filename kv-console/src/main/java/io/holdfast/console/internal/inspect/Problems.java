@@ -73,6 +73,13 @@ public final class Problems {
     }
   }
 
+  /** Adds the servers behind one list of URLs whose stores differ, if there are any. */
+  public void checkStores(List<String> conflicting) {
+    if (!conflicting.isEmpty()) {
+      add(ClusterProblems.ofConflictingStores(conflicting));
+    }
+  }
+
   /** Checks the nodes' certificates and users. */
   public void checkCredentials(List<NodeCredentials> nodes, Instant now) {
     CredentialProblems.of(nodes, now).forEach(this::add);

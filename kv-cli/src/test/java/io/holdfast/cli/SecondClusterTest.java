@@ -70,7 +70,7 @@ class SecondClusterTest {
   }
 
   @Test
-  void shouldRefuseARestoreBesideAMajorityButNotBesideAMinority() throws Exception {
+  void shouldRefuseARestoreWhileAnyOldNodeRuns() throws Exception {
     startAll();
     lose("n1");
     restore();
@@ -79,6 +79,10 @@ class SecondClusterTest {
     assertRefused("n1", only("n1"));
 
     nodes.get("n2").halt();
+    String message = assertThrows(HoldfastException.class, () -> start("n1", all)).getMessage();
+    assertTrue(message.contains("node n3 at"), message);
+
+    nodes.get("n3").halt();
     start("n1", all);
     awaitServing("n1");
   }
@@ -88,8 +92,6 @@ class SecondClusterTest {
     startAll();
     lose("n1");
     restore();
-    // Only n2 can be asked, and during an election it answers as a minority would.
-    awaitServing("n2");
     try (var proxy = new FaultProxy(all.get("n2"))) {
       // If the request were held too, n2 would close the connection before the timeout.
       proxy.holdReplies();
@@ -141,11 +143,7 @@ class SecondClusterTest {
     restore();
     Path first = directory.resolve("n1");
     CommandOutput.of(0, "recover --yes --data " + first);
-    try (var files = Files.walk(first)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, directory.resolve("n2").resolve(first.relativize(file)));
-      }
-    }
+    WrongStoreTest.copy(first, directory.resolve("n2"));
     start("n1", all);
     awaitServing("n1");
     assertRefused("n2", all);
@@ -201,6 +199,28 @@ class SecondClusterTest {
 
     start("n1", all);
     awaitServing("n1");
+  }
+
+  @Test
+  void shouldRefuseACopyOfARunningNodeButNotAMove() throws Exception {
+    startAll();
+    nodes.get("n3").close();
+    WrongStoreTest.copy(directory.resolve("n3"), directory.resolve("copy"));
+    start("n3", all);
+    var moved = new TreeMap<>(all);
+    moved.put("n3", OwnAddress.choose().free(1).get(0));
+    var copy = node("n3").data(directory.resolve("copy")).cluster(moved);
+
+    String message = assertThrows(HoldfastException.class, copy::start).getMessage();
+    assertTrue(message.contains("is a copy") && message.contains("holdfast recover"), message);
+
+    try (var log = new LogText()) {
+      nodes.get("n3").close();
+      WrongStoreTest.copy(directory.resolve("n3"), directory.resolve("moved"));
+      nodes.put("moved", node("n3").data(directory.resolve("moved")).cluster(moved).start());
+      awaitHealthy("moved");
+      assertEquals(0, log.lines("Two processes"));
+    }
   }
 
   private HoldfastNode.Builder node(String name) {

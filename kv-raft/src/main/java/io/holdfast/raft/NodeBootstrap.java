@@ -20,11 +20,12 @@ import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.FirstStart;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.MemberCheck;
+import io.holdfast.raft.internal.node.MoveCheck;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerLinks;
 import io.holdfast.raft.internal.node.PeerListenAddress;
+import io.holdfast.raft.internal.node.PeerPort;
 import io.holdfast.raft.internal.node.Rejoining;
-import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NoPeers;
 import io.holdfast.raft.link.PeerLink;
@@ -48,6 +49,7 @@ final class NodeBootstrap {
   private final @Nullable NodeIdentity place;
   private final Member self;
   private final PeerLink link;
+  private final @Nullable PeerPort port;
   private final NodeStorage storage;
 
   private NodeBootstrap(
@@ -56,12 +58,14 @@ final class NodeBootstrap {
       @Nullable NodeIdentity place,
       Member self,
       PeerLink link,
+      @Nullable PeerPort port,
       NodeStorage storage) {
     this.options = options;
     this.faults = faults;
     this.place = place;
     this.self = self;
     this.link = link;
+    this.port = port;
     this.storage = storage;
   }
 
@@ -87,9 +91,14 @@ final class NodeBootstrap {
     PeerLink link = new NoPeers();
     try {
       NodeIdentity place = null;
+      PeerPort port = null;
       if (cluster != null) {
         place = NodeIdentity.of(cluster, directory, faults);
         Birth birth = place.birth(cluster, directory);
+        InetSocketAddress own = cluster.own();
+        var node =
+            new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
+        MoveCheck.check(cluster, tls, node, place.book().roster(), directory);
         // Report faults on the scheduler, because stopping the node shuts down the transport
         // threads.
         var founding =
@@ -99,12 +108,12 @@ final class NodeBootstrap {
                 birth,
                 text -> persistBootstrapState(directory, text, faults),
                 reason -> scheduler.execute(() -> faults.accept(reason)));
-        link =
-            link(
-                cluster,
-                tls,
-                place,
-                new MemberCheck(founding, place, directory, cluster, tls, faults));
+        var check = new MemberCheck(founding, place, directory, cluster, tls, faults);
+        InetSocketAddress listen = PeerListenAddress.of(cluster);
+        port =
+            new PeerPort(
+                node, PeerLinks.open(cluster, tls, place.self(), listen, place.book(), check));
+        link = new AddressSharingLink(port.link(), node, place.book());
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
@@ -119,7 +128,7 @@ final class NodeBootstrap {
         recordList(cluster, storage, faults);
       }
       var self = place == null ? new Member(1, 0) : place.self();
-      return new NodeBootstrap(options, faults, place, self, link, storage);
+      return new NodeBootstrap(options, faults, place, self, link, port, storage);
     } catch (RuntimeException e) {
       link.close();
       directory.close();
@@ -163,17 +172,6 @@ final class NodeBootstrap {
     }
   }
 
-  private static PeerLink link(
-      ClusterOptions cluster, @Nullable LinkTls tls, NodeIdentity place, Belonging belonging) {
-    InetSocketAddress own = cluster.own();
-    InetSocketAddress listen = PeerListenAddress.of(cluster);
-    var self = new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
-    return new AddressSharingLink(
-        PeerLinks.open(cluster, tls, place.self(), listen, place.book(), belonging),
-        self,
-        place.book());
-  }
-
   LogContext spec(
       ConsensusGroup.Opener opener,
       Scheduler scheduler,
@@ -200,6 +198,7 @@ final class NodeBootstrap {
         options.fsync() == Fsync.SYNC ? Durability.SYNCED : Durability.RELAXED,
         settings,
         link,
+        port,
         opener,
         scheduler,
         listener,

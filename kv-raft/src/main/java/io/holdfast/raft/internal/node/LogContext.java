@@ -34,6 +34,7 @@ public record LogContext(
     Durability durability,
     LogSettings settings,
     PeerLink link,
+    @Nullable PeerPort port,
     ConsensusGroup.Opener opener,
     Scheduler scheduler,
     StorageListener listener,

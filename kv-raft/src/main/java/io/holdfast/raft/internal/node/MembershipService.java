@@ -4,13 +4,18 @@ import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.time.Repeating;
+import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.Cluster;
 import io.holdfast.raft.cluster.ClusterLog;
+import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.peer.Introduction;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.PeersFile;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +29,8 @@ public final class MembershipService implements AutoCloseable {
   private final NodeIdentity place;
   private final Cluster cluster;
   private final ServerMessages messages;
+  private final PeerPort port;
+  private final TwinCheck twins;
   private final Repeating poller;
   private final Repeating diskCheck;
 
@@ -39,11 +46,23 @@ public final class MembershipService implements AutoCloseable {
             place.own());
     this.messages = new ServerMessages(place, log, cluster);
     place.comparison().attach(log);
+    this.port = Objects.requireNonNull(spec.port());
+    this.twins =
+        new TwinCheck(
+            port.self(),
+            new ThisNode(spec, place.book(), port, log),
+            spec.scheduler().clock(),
+            text -> logger.error("{}", text));
     this.poller =
-        new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
+        new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, this::poll);
     this.diskCheck =
         new Repeating(
             "check the speed of the disk", spec.scheduler(), POLL_INTERVAL, cluster::checkDisk);
+  }
+
+  private void poll() {
+    cluster.look();
+    twins.poll();
   }
 
   public void start() {
@@ -75,7 +94,9 @@ public final class MembershipService implements AutoCloseable {
   /** Handles a new member list, on the apply thread. */
   public void onMembers(MemberList members) {
     Roster roster = Roster.of(members);
+    Roster before = place.book().roster();
     if (place.book().learn(roster)) {
+      twins.changed(before, roster);
       logger.info("Cluster member list is now version {}: {}", roster.version(), roster.names());
       spec.scheduler().execute(this::persist);
     }
@@ -84,6 +105,10 @@ public final class MembershipService implements AutoCloseable {
   /** Persists the latest list. Overlapping updates may write the same list twice. */
   private void persist() {
     Roster roster = place.book().roster();
+    if (TwinCheck.listedElsewhere(port.self(), roster) != null) {
+      // With a twin's address on disk, a restart in place would be refused as a copy.
+      return;
+    }
     try {
       place.peers().write(new PeersFile.Peers(roster.version(), roster.text()));
     } catch (DiskFullException e) {
@@ -100,5 +125,40 @@ public final class MembershipService implements AutoCloseable {
     poller.close();
     diskCheck.close();
     cluster.close();
+  }
+
+  private record ThisNode(LogContext spec, AddressBook book, PeerPort port, ClusterLog log)
+      implements TwinCheck.Node {
+    @Override
+    public Roster roster() {
+      return book.roster();
+    }
+
+    @Override
+    public String clusterId() {
+      return Birth.idIn(spec.storage().directory().birth());
+    }
+
+    @Override
+    public boolean isReady() {
+      return log.leader() != null && log.isReady();
+    }
+
+    @Override
+    public boolean reaches(ClusterNode peer) {
+      return log.voters().reaches(peer.member());
+    }
+
+    @Override
+    public CompletableFuture<Void> readBarrier() {
+      return log.readBarrier();
+    }
+
+    @Override
+    public CompletableFuture<String> inquire(ClusterNode node) {
+      return port.link()
+          .inquire(node.unresolved(), Introduction.QUESTION)
+          .thenApply(Introduction::detailsIn);
+    }
   }
 }

@@ -1,0 +1,47 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.cluster.ClusterNode;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a copy of a running node from passing for a node that has moved (guarantee G13). */
+public final class MoveCheck {
+  private MoveCheck() {}
+
+  /**
+   * Asks the stored address of a node that has peers and a new address. Call before the peer port
+   * opens, since the two addresses may be names of the same port.
+   *
+   * @throws DirectoryRefusedException if the node is running there
+   */
+  public static void check(
+      ClusterOptions cluster,
+      @Nullable LinkTls tls,
+      ClusterNode self,
+      Roster stored,
+      DataDirectory directory) {
+    ClusterNode previous = TwinCheck.listedElsewhere(self, stored);
+    if (previous == null || stored.nodes().size() == 1) {
+      return;
+    }
+    Introduction found;
+    try (var link = Rejoining.outbound(cluster, tls, self.member(), stored, "none")) {
+      found = Introduction.parse(FirstInquiry.send(link, previous.unresolved()).join());
+    }
+    if (found != null
+        && found.cluster().equals(directory.birth())
+        && found.node().equals(self.member().endpoint().toString())) {
+      throw new DirectoryRefusedException(
+          ("cannot start %s at %s: it is a copy of node '%s', which is running at %s. Stop this"
+                  + " copy's supervisor. For a separate store, such as staging, run 'holdfast recover"
+                  + " --data %1$s' and list none of the original's addresses; to move the node, stop it"
+                  + " and copy its directory again")
+              .formatted(directory.folder(), self.address(), self.name(), previous.address()));
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.cluster.ClusterNode;
+import io.holdfast.raft.link.NettyLink;
+
+/**
+ * Where a cluster node listens for its peers.
+ *
+ * @param self the node at its configured address, which the member list may not have
+ */
+public record PeerPort(ClusterNode self, NettyLink link) {}

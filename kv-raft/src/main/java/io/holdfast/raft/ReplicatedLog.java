@@ -364,6 +364,11 @@ final class ReplicatedLog implements CommandLog {
   }
 
   @Override
+  public boolean isIsolatedByFullDisk() {
+    return replica.isDiskFull() && isIsolated() && clusterSize() > 1;
+  }
+
+  @Override
   public boolean supportsFormat(int format) {
     return cluster == null || cluster.isUpgraded();
   }

@@ -61,8 +61,12 @@ class FollowerShortageTest {
   @Test
   void shouldWaitForSpaceToStoreANewTerm() throws Exception {
     blockVote();
+    Eventually.until(
+        TestCluster.LONG, "isolation", cluster.node("n3").store()::isIsolatedByFullDisk);
     files.heal();
     awaitThird();
+    Eventually.until(
+        TestCluster.LONG, "contact", () -> !cluster.node("n3").store().isIsolatedByFullDisk());
   }
 
   @Test

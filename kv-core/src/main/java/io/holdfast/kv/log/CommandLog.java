@@ -66,6 +66,11 @@ public interface CommandLog extends AutoCloseable {
     return false;
   }
 
+  /** Returns whether this node has peers, but is isolated and waits for disk space. */
+  default boolean isIsolatedByFullDisk() {
+    return false;
+  }
+
   /**
    * Returns whether all nodes are known to read the commands of a format of this release, such as
    * {@link Command.Compact#FORMAT}. The default suits a log without other nodes.

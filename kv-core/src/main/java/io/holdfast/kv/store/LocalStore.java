@@ -2,6 +2,7 @@ package io.holdfast.kv.store;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
@@ -67,6 +68,12 @@ public interface LocalStore extends KeyValueStore {
    * so that its state may be missing acknowledged writes.
    */
   default boolean isIsolated() {
+    return false;
+  }
+
+  /** {@return whether this node has peers, but is isolated and waits for disk space} */
+  @Internal
+  default boolean isIsolatedByFullDisk() {
     return false;
   }
 

@@ -204,6 +204,11 @@ public final class LogBackedStore implements LocalStore {
   }
 
   @Override
+  public boolean isIsolatedByFullDisk() {
+    return log.isIsolatedByFullDisk();
+  }
+
+  @Override
   public boolean supportsFormat(int format) {
     return log.supportsFormat(format);
   }

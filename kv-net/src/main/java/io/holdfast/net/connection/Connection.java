@@ -32,9 +32,13 @@ final class Connection implements Receiver, Backlogs.Reader {
 
   private static final long LINGER_MILLIS = 500;
 
+  /** Without this, a client that has no other node would reconnect for every request. */
+  private static final long MIN_STAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final int id;
   private final Channel channel;
   private final EventLoop loop;
+  private final long openedNanos = System.nanoTime();
   private final Mailbox mailbox;
   private final InputThrottle input;
   private final WriteChains chains = new WriteChains();
@@ -49,6 +53,7 @@ final class Connection implements Receiver, Backlogs.Reader {
   private volatile boolean closed;
   private boolean flushScheduled;
   private boolean handshakeCompleted;
+  private boolean checksHealth;
 
   /**
    * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
@@ -237,6 +242,18 @@ final class Connection implements Receiver, Backlogs.Reader {
   void fail(String text) {
     write(new ServerFrame.Failure(text));
     closeAfterFlush();
+  }
+
+  /** Records that the client leaves an unhealthy node by itself. Event loop only. */
+  void markCheckingHealth() {
+    checksHealth = true;
+  }
+
+  /** See {@link Reply#sendAway}. Event loop only. */
+  void sendAway() {
+    if (!checksHealth && System.nanoTime() - openedNanos >= MIN_STAY_NANOS) {
+      closeAfterFlush();
+    }
   }
 
   /** Flushes and closes the connection. Event loop only. */

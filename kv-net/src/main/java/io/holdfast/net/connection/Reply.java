@@ -32,6 +32,12 @@ public interface Reply {
   void noResponders();
 
   /**
+   * Closes the connection after its queued replies, because a NATS client tries another node only
+   * then. Spares a new connection, and that of a Holdfast client.
+   */
+  default void sendAway() {}
+
+  /**
    * Runs {@code work}, which scans a bucket, within the budget of the connection and the server.
    * The work must not block.
    *

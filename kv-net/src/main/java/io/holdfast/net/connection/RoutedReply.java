@@ -56,6 +56,11 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
   }
 
   @Override
+  public void sendAway() {
+    requester.later(requester::sendAway);
+  }
+
+  @Override
   public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> work) {
     return router.bulkBudget().scan(requester, work);
   }

@@ -128,6 +128,7 @@ public final class Router {
     throttle(from, message, interest);
     RequestService service = serviceOf(message.subject());
     if (service != null) {
+      noteHealthCheck(from, message);
       service.handle(
           request(from, message, permissions),
           new RoutedReply(this, from, message, !interest.isEmpty()));
@@ -140,8 +141,16 @@ public final class Router {
   void denied(Connection from, Message message, Permissions permissions) {
     RequestService service = serviceOf(message.subject());
     if (service != null) {
+      noteHealthCheck(from, message);
       service.denied(
           request(from, message, permissions), new RoutedReply(this, from, message, false));
+    }
+  }
+
+  /** A Holdfast client sends this request first on every connection. */
+  private static void noteHealthCheck(Connection from, Message message) {
+    if (message.subject().equals("$HOLDFAST.API.INFO")) {
+      from.markCheckingHealth();
     }
   }
 

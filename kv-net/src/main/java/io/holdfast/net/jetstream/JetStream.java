@@ -36,6 +36,7 @@ import io.holdfast.net.jetstream.internal.wire.DomainService;
 import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +167,7 @@ public final class JetStream implements AutoCloseable {
     var counts = new ApiCounts();
     var account = new AccountApi(reads, allConsumers, counts);
     var api =
-        new ApiService(counts)
+        new ApiService(counts, store)
             .route("INFO", "account_info_response", account::info)
             .route("STREAM.CREATE", "stream_create_response", streams::create)
             .route("STREAM.UPDATE", "stream_update_response", streams::update)
@@ -280,5 +281,10 @@ public final class JetStream implements AutoCloseable {
       }
     }
     return loops.next();
+  }
+
+  /** Returns how many lines of a file of saved consumers a start would skip. */
+  public static int countUnreadableConsumers(Path file) throws IOException {
+    return new ConsumerFile(file).countUnreadable();
   }
 }

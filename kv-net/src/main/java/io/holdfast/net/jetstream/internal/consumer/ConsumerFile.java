@@ -57,12 +57,7 @@ public final class ConsumerFile {
     }
     byte[] bytes = Files.readAllBytes(path);
     size = bytes.length;
-    int unreadable = 0;
-    for (String line : new String(bytes, StandardCharsets.UTF_8).lines().toList()) {
-      if (!line.isEmpty() && !applyRecord(line, consumers)) {
-        unreadable++;
-      }
-    }
+    int unreadable = applyRecords(bytes, consumers);
     if (unreadable > 0) {
       log.warn(
           "Skipped {} truncated or corrupt lines in {}; affected consumers resume earlier"
@@ -71,6 +66,23 @@ public final class ConsumerFile {
           path);
     }
     return consumers.values();
+  }
+
+  /** Returns how many lines {@link #read} would skip. */
+  public int countUnreadable() throws IOException {
+    return Files.exists(path) ? applyRecords(Files.readAllBytes(path), new LinkedHashMap<>()) : 0;
+  }
+
+  /** Returns the number of unreadable lines. */
+  private static int applyRecords(
+      byte[] bytes, Map<ConsumerCheckpoint.Id, ConsumerCheckpoint> consumers) {
+    int unreadable = 0;
+    for (String line : new String(bytes, StandardCharsets.UTF_8).lines().toList()) {
+      if (!line.isEmpty() && !applyRecord(line, consumers)) {
+        unreadable++;
+      }
+    }
+    return unreadable;
   }
 
   private static boolean applyRecord(

@@ -61,6 +61,9 @@ public final class DirectGet implements RequestService {
         .exceptionally(
             failure -> {
               reply.noResponders();
+              if (reads.store().isIsolatedByFullDisk()) {
+                reply.sendAway();
+              }
               return false;
             });
   }

@@ -99,6 +99,9 @@ public final class AtomicBatches {
         (outcome, failure) -> {
           if (failure != null) {
             reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
+            if (store.isIsolatedByFullDisk()) {
+              reply.sendAway();
+            }
           } else {
             answer(name, id, whole, outcome, reply);
           }

@@ -137,6 +137,9 @@ public final class PublishService implements RequestService {
         (outcome, failure) -> {
           if (failure != null) {
             refuse(name, ApiError.ofPublish(failure), reply);
+            if (store.isIsolatedByFullDisk()) {
+              reply.sendAway();
+            }
           } else {
             answer(name, write, outcome, reply);
           }

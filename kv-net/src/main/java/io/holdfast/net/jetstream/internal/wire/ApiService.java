@@ -4,6 +4,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
@@ -43,9 +44,11 @@ public final class ApiService implements RequestService {
 
   private final List<Route> routes = new ArrayList<>();
   private final ApiCounts counts;
+  private final LocalStore store;
 
-  public ApiService(ApiCounts counts) {
+  public ApiService(ApiCounts counts, LocalStore store) {
     this.counts = counts;
+    this.store = store;
   }
 
   /**
@@ -86,6 +89,9 @@ public final class ApiService implements RequestService {
         (fields, failure) -> {
           if (failure != null) {
             fail(route, reply, failure);
+            if (store.isIsolatedByFullDisk()) {
+              reply.sendAway();
+            }
             return;
           }
           try {

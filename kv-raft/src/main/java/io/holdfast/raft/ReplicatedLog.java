@@ -225,11 +225,14 @@ final class ReplicatedLog implements CommandLog {
    * @throws HoldfastException if startup fails or times out, after closing all resources
    */
   static ReplicatedLog open(LogContext context, AppliedState state) {
-    var log = new ReplicatedLog(context, state);
+    ReplicatedLog log = null;
     try {
+      log = new ReplicatedLog(context, state);
       log.join();
     } catch (RuntimeException e) {
-      log.writes.stop(new StoreClosedException("the store could not be opened")).run();
+      if (log != null) {
+        log.writes.stop(new StoreClosedException("the store could not be opened")).run();
+      }
       context.link().close();
       context.storage().close();
       throw e;

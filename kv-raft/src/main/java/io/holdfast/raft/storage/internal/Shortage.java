@@ -62,6 +62,9 @@ public final class Shortage {
 
   /** Returns whether a shortage, and not a failed sync, is the cause of a storage fault. */
   public static boolean caused(Throwable fault) {
+    if (fault.getCause() instanceof StorageFaultException earlier) {
+      return caused(earlier);
+    }
     return fault.getCause() instanceof IOException cause
         && (cause instanceof NoSpaceException || ofDescriptors(cause));
   }

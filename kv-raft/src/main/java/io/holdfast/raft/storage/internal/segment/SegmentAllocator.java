@@ -174,6 +174,9 @@ public final class SegmentAllocator {
   private void giveUp(Path path, NoSpaceException reason) {
     try {
       disk.delete(path);
+    } catch (NoSpaceException e) {
+      // A copy-on-write file system needs space to delete. The next attempt deletes the file first.
+      reason.addSuppressed(e);
     } catch (IOException e) {
       e.addSuppressed(reason);
       throw latch.failed("deleting an unfinished segment", path, e);

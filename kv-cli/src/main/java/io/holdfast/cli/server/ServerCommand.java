@@ -414,7 +414,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  private static String because(@Nullable Throwable failure, String what, Path data) {
+  static String because(@Nullable Throwable failure, String what, Path data) {
     if (failure instanceof OutOfMemoryError) {
       return " because it ran out of memory (" + what + "): raise -Xmx or lower the quota.";
     }
@@ -425,8 +425,10 @@ public final class ServerCommand implements Callable<Integer> {
           + data
           + "' for details and recovery steps.";
     }
-    return failure instanceof StorageFaultException
-        ? " because its storage failed: " + what + ". No acknowledged write is lost."
+    return failure instanceof StorageFaultException fault
+        ? " because its storage failed: "
+            + what
+            + (fault.filesAreGone() ? "." : ". No acknowledged write is lost.")
         : ": " + what;
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.ForwardingDisk;
 import io.holdfast.raft.storage.StorageFaultException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class PinnedDisk extends ForwardingDisk {
   public void poll(Consumer<? super StorageFaultException> stop) {
     String loss = isReplaced() ? replaced() : lostSegment();
     if (loss != null && suspected) {
-      stop.accept(new StorageFaultException(loss));
+      stop.accept(new StorageFaultException(loss, new FileNotFoundException(loss)));
     }
     suspected = loss != null;
   }
@@ -61,14 +62,15 @@ public final class PinnedDisk extends ForwardingDisk {
   }
 
   private String replaced() {
-    return ("the data directory %s was moved, replaced or mounted over while the node was running,"
-            + " and its writes are in the earlier directory: put the right one in place before a restart")
+    return ("the data directory %s was deleted, moved, replaced or mounted over while the node was running:"
+            + " put the right one in place before a restart. If it is gone, replace a cluster node with"
+            + " 'holdfast cluster heal', and restore a standalone server from a backup")
         .formatted(root);
   }
 
   private void check() throws IOException {
     if (isReplaced()) {
-      throw new IOException(replaced());
+      throw new FileNotFoundException(replaced());
     }
   }
 

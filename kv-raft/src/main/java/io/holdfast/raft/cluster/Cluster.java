@@ -54,7 +54,9 @@ public final class Cluster implements ClusterControl {
     this.log = log;
     this.edits = new MemberListUpdater(book, log);
     this.peerClient = new PeerClient(log);
-    this.formats = new PeerFormats(peer -> log.voters().reaches(peer), peerClient::send);
+    this.formats =
+        new PeerFormats(
+            peer -> !isFormerSelf(peer) && log.voters().reaches(peer), peerClient::send);
     this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
     this.removals = new PendingRemovals(log, peerClient, desk);
@@ -135,6 +137,11 @@ public final class Cluster implements ClusterControl {
    */
   public boolean isUpgraded() {
     return formats.allUpgraded(peers());
+  }
+
+  /** A healed node would dial itself for the voter that it replaces. */
+  private boolean isFormerSelf(Member peer) {
+    return peer.number() == log.self().number() && peer.incarnation() < log.self().incarnation();
   }
 
   private Set<Member> peers() {

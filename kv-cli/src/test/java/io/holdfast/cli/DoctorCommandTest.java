@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code holdfast doctor} on the files of a real store, and {@code server --heal}. */
 @Tag("G12")
@@ -77,6 +78,21 @@ class DoctorCommandTest {
     assertTrue(said.contains("DAMAGED: log/" + segment.getFileName() + ", offset 512: "), said);
     assertTrue(said.contains("holdfast restore"), said);
     assertFalse(said.contains("healthy"), said);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"peers", "vote/history", "vote/nodes", "server/consumers"})
+  void shouldNameADamagedFileThatAStartIgnores(String file) throws Exception {
+    store();
+    Files.createDirectories(data.resolve("server"));
+    Files.writeString(data.resolve(file), "overwritten by another program");
+
+    assertEquals(ExitCode.DONE, run("doctor", data.toString()));
+
+    String said = out.toString(StandardCharsets.UTF_8);
+    assertTrue(said.contains(file + ", offset 0: a start ignores"), said);
+    assertFalse(said.contains("every byte"), said);
+    HoldfastNode.builder().data(data).listen(0).start().close();
   }
 
   @Test

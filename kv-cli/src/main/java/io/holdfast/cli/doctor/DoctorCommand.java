@@ -3,8 +3,13 @@ package io.holdfast.cli.doctor;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
+import io.holdfast.net.jetstream.JetStream;
+import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.DirectoryReport;
 import io.holdfast.raft.storage.Examination;
+import io.holdfast.raft.storage.Finding;
+import io.holdfast.raft.storage.PlainReason;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -41,7 +46,7 @@ public final class DoctorCommand implements Callable<Integer> {
           spec.commandLine(),
           directory + " is not a directory: specify the server's data directory");
     }
-    DirectoryReport report = Examination.of(directory);
+    DirectoryReport report = checkConsumers(Examination.of(directory));
     var out = spec.commandLine().getOut();
     if (json) {
       out.println(Json.line(DoctorJson.of(report)));
@@ -49,5 +54,26 @@ public final class DoctorCommand implements Callable<Integer> {
       DoctorView.lines(report).forEach(out::println);
     }
     return report.healthy() ? ExitCode.DONE : ExitCode.LOCAL_FAULT;
+  }
+
+  /** The storage does not know the format of the server's file. */
+  private DirectoryReport checkConsumers(DirectoryReport report) {
+    Path file = DataDirectory.serverFolder(directory).resolve("consumers");
+    String found;
+    try {
+      int lines = JetStream.countUnreadableConsumers(file);
+      if (lines == 0) {
+        return report;
+      }
+      found = "truncated or corrupt lines: " + lines;
+    } catch (IOException e) {
+      found = PlainReason.of(e);
+    }
+    return report.with(
+        Finding.harmless(
+            file,
+            0,
+            "%s (%s); NATS consumers resume earlier, or their clients must recreate them"
+                .formatted(Examination.IGNORED, found)));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.cli.doctor;
 
 import io.holdfast.raft.storage.DirectoryReport;
 import io.holdfast.raft.storage.DirectoryReport.SegmentReport;
+import io.holdfast.raft.storage.Examination;
 import io.holdfast.raft.storage.Finding.Severity;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,7 +121,11 @@ final class DoctorView {
                   each.offset(),
                   each.what()));
     }
-    if (report.healthy()) {
+    boolean ignored =
+        report.findings().stream().anyMatch(each -> each.what().startsWith(Examination.IGNORED));
+    if (report.healthy() && ignored) {
+      lines.add("healthy: the data is intact, but see the damaged files above");
+    } else if (report.healthy()) {
       lines.add(
           report.identity().isEmpty()
               ? "healthy: the directory is unused, so a server would create a new store here"

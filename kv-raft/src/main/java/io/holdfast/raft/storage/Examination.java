@@ -4,6 +4,7 @@ import io.holdfast.raft.storage.DirectoryReport.LogRange;
 import io.holdfast.raft.storage.DirectoryReport.SnapshotReport;
 import io.holdfast.raft.storage.VoteFile.Vote;
 import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.NodeListFile;
 import io.holdfast.raft.storage.internal.segment.LogVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * rather than the first (guarantees G11 to G13). Not thread-safe.
  */
 public final class Examination {
+  /** Begins the finding for a damaged file without which a node can start. */
+  public static final String IGNORED = "a start ignores what it cannot read here";
+
+  private static final String IF_REFUSED =
+      "if the node is refused or cannot rejoin its cluster, move its data directory aside and replace"
+          + " the node with 'holdfast cluster heal'";
+
   private final Path root;
   private final Disk disk = new ReadOnlyDisk();
   private final List<Finding> findings = new ArrayList<>();
@@ -87,6 +95,7 @@ public final class Examination {
     if (identity != null) {
       snapshots(scope);
       compare(vote, range);
+      auxiliaryFiles(scope);
     }
     return new DirectoryReport(
         root,
@@ -120,6 +129,30 @@ public final class Examination {
     var folder = DataDirectory.voteFolder(root);
     reportTemporaryFiles(folder);
     return verified(() -> VoteFile.inspect(folder, scope), folder);
+  }
+
+  private void auxiliaryFiles(StorageScope scope) {
+    var folder = DataDirectory.voteFolder(root);
+    auxiliary(new PeersFile(root, scope).file(), IF_REFUSED);
+    auxiliary(new HistoryFile(folder, scope).file(), "the node rebuilds it");
+    auxiliary(
+        new NodeListFile(folder, scope).file(),
+        "if the node is refused, configure the current addresses of its peers");
+  }
+
+  /** Whether a start needs such a file depends on the configured nodes, which are unknown here. */
+  private void auxiliary(AtomicFile file, String remedy) {
+    try {
+      if (file.exists()) {
+        file.read();
+      }
+    } catch (DamagedFileException e) {
+      findings.add(
+          Finding.harmless(
+              e.file(), e.offset(), "%s (%s); %s".formatted(IGNORED, e.found(), remedy)));
+    } catch (DirectoryRefusedException e) {
+      findings.add(Finding.refused(file.path(), String.valueOf(e.getMessage())));
+    }
   }
 
   private void snapshots(StorageScope scope) throws IOException {

@@ -40,4 +40,9 @@ public final class HistoryFile {
   public void write(byte[] content) {
     file.write(content);
   }
+
+  /** Returns the underlying file, for verification. */
+  AtomicFile file() {
+    return file;
+  }
 }

@@ -64,4 +64,9 @@ public final class PeersFile {
     file.write(
         ByteBuffer.allocate(Long.BYTES + text.length).putLong(peers.version()).put(text).array());
   }
+
+  /** Returns the underlying file, for verification. */
+  AtomicFile file() {
+    return file;
+  }
 }

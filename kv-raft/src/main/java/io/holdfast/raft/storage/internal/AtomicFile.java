@@ -39,6 +39,10 @@ public final class AtomicFile {
     this.latch = latch;
   }
 
+  public Path path() {
+    return path;
+  }
+
   public boolean exists() {
     try {
       return disk.exists(path);

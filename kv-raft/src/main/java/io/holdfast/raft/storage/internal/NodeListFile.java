@@ -44,4 +44,9 @@ public final class NodeListFile {
       logger.warn("No space to record the node list; update the list if all other nodes move");
     }
   }
+
+  /** Returns the underlying file, for verification. */
+  public AtomicFile file() {
+    return file;
+  }
 }

@@ -109,7 +109,7 @@ final class UserKeys {
         throw each.error(nkey, "nkey", "cannot be combined with user or password: remove them");
       }
       String key = each.text(nkey, "nkey");
-      return each.at(nkey, "nkey", () -> User.withNkey(key, permissions));
+      return each.at(nkey, "nkey", key, () -> User.withNkey(key, permissions));
     }
     if (name == null) {
       throw each.place().error("a user has neither 'user' nor 'nkey': add one of them");

@@ -120,6 +120,18 @@ class StartCheckTest {
   }
 
   @Test
+  void shouldOnlyWarnOfAnUnsetNkeyButRefuseAnInvalidOne() throws Exception {
+    String users = "authorization { users: [ { nkey: $HOLDFAST_TEST_UNSET } ] }";
+    cluster.write("n1/users.conf", users);
+    edit(text -> text);
+    assertTrue(cluster.admin(0, node, CHECK).contains("HOLDFAST_TEST_UNSET"));
+
+    cluster.write("n1/users.conf", users.replace("]", ", { nkey: UTYPO } ]"));
+    edit(text -> text);
+    assertTrue(cluster.admin(1, node, CHECK).contains("nkey"));
+  }
+
+  @Test
   void shouldRefuseALiteralThatLooksLikeAnUnsetVariable() throws Exception {
     edit(text -> text + "max_connections: \"$unset.X\"\n");
 

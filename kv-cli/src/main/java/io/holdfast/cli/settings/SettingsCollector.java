@@ -13,6 +13,7 @@ final class SettingsCollector {
   private final String source;
   private final List<List<Assignment>> documents = new ArrayList<>();
   private final List<Assignment> retyped = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private List<Assignment> current = new ArrayList<>();
   private int nodes;
   private long characters;
@@ -75,6 +76,14 @@ final class SettingsCollector {
   List<List<Assignment>> documents() {
     endDocument();
     return documents;
+  }
+
+  void warn(int line, String what) {
+    warnings.add(source + ":" + line + ": " + what);
+  }
+
+  List<String> warnings() {
+    return warnings;
   }
 
   InvalidArgumentException error(int line, String what) {

@@ -65,6 +65,7 @@ final class SettingsFiles {
   private List<List<Assignment>> documents(String file) {
     var settings = new SettingsCollector(source(file));
     format.parse(SettingsText.decode(source(file), content(file), format), settings);
+    settings.warnings().forEach(notes);
     retyped.addAll(settings.retyped());
     return settings.documents();
   }

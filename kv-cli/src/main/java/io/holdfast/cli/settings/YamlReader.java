@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -14,6 +16,7 @@ import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
@@ -34,8 +37,14 @@ final class YamlReader {
   private static final Pattern RETYPED =
       Pattern.compile("[-+]?(0+[1-7][0-7]+|0b[01_]+|\\d+_[\\d_]*|[1-9]\\d*(:[0-5]?\\d){1,9})");
 
+  /** Looks like the end of a key, but is ordinary text to YAML. */
+  private static final Pattern NO_BREAK = Pattern.compile(":[\u00A0\u2007\u202F]");
+
   private final SettingsCollector settings;
   private final Set<String> lists = new HashSet<>();
+
+  /** The first lines of the unquoted keys and values that contain {@link #NO_BREAK}. */
+  private final SortedSet<Integer> suspects = new TreeSet<>();
 
   YamlReader(SettingsCollector settings) {
     this.settings = settings;
@@ -52,8 +61,9 @@ final class YamlReader {
       throw settings.error(1, "a YAML file can have at most 3 MiB: split it");
     }
     try {
-      checkSize(new Parse(options).parseString(text));
+      scan(new Parse(options).parseString(text));
       new Compose(options).composeAllFromString(text).forEach(this::document);
+      warnOfNoBreakSpaces(text);
     } catch (MarkedYamlEngineException e) {
       int pasted = text.indexOf(":\u00A0");
       if (pasted >= 0) {
@@ -74,7 +84,7 @@ final class YamlReader {
   }
 
   /** Runs before the tree is built, which takes stack for each level and heap for each node. */
-  private void checkSize(Iterable<Event> events) {
+  private void scan(Iterable<Event> events) {
     int depth = 0;
     int count = 0;
     for (Event event : events) {
@@ -82,9 +92,27 @@ final class YamlReader {
         depth++;
       } else if (event instanceof CollectionEndEvent) {
         depth--;
+      } else if (event instanceof ScalarEvent scalar
+          && scalar.isPlain()
+          && NO_BREAK.matcher(scalar.getValue()).find()) {
+        suspects.add(line(event.getStartMark()));
       }
       settings.checkSize(depth, ++count, line(event.getStartMark()));
     }
+  }
+
+  private void warnOfNoBreakSpaces(String text) {
+    if (suspects.isEmpty()) {
+      return;
+    }
+    // A value can span several lines.
+    int first = suspects.first();
+    long further = text.lines().skip(first - 1).takeWhile(NO_BREAK.asPredicate().negate()).count();
+    settings.warn(
+        first + (int) further,
+        "a no-break space follows ':'%s, so it is read as text and ends no key: use a plain space, or quote the text"
+            .formatted(
+                suspects.size() == 1 ? "" : " (and in " + (suspects.size() - 1) + " more places)"));
   }
 
   private void document(Node root) {

@@ -127,6 +127,17 @@ class OrdinaryFilesTest {
   }
 
   @Test
+  void shouldWarnOfANoBreakSpaceThatHidesAKey() {
+    read("a.yml", "# a:\u00A0b\nc: 'd:\u00A0e'\nf: |\n  g:\u00A0h\n".getBytes(UTF_8));
+    assertEquals(List.of(), notes);
+
+    reads("a.yml", "a: 1\npool:\n  size:\u00A08\n", "{a=1, pool=size:\u00A08}");
+    read("a.yml", "pool:\n  text\n  size:\u202F8\n".getBytes(UTF_8));
+    assertEquals(13, notes.size());
+    notes.forEach(note -> assertTrue(note.contains("a.yml:3: a no-break space"), note));
+  }
+
+  @Test
   void values() {
     refuses("a.yml", "a: 1\nb: [2\n", 3, "check the indentation");
     var pasted =

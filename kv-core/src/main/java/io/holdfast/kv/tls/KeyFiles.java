@@ -23,6 +23,9 @@ public final class KeyFiles<T> {
   private final Supplier<T> reader;
   private volatile Content<T> content;
 
+  /** The modification times at the last failure. Guarded by this object. */
+  private List<FileTime> refused = List.of();
+
   /** A parsed value and the modification times of its files. */
   private record Content<T>(T value, List<FileTime> written) {}
 
@@ -48,24 +51,22 @@ public final class KeyFiles<T> {
 
   private synchronized T reload() {
     List<FileTime> written = written();
-    Content<T> before = content;
-    if (!written.equals(before.written())) {
-      content = new Content<>(readOr(before.value()), written);
+    if (written.equals(content.written())) {
+      return content.value();
+    }
+    try {
+      content = new Content<>(reader.get(), written);
+      log.info("Reloaded changed TLS files: {}", files);
+    } catch (InvalidArgumentException e) {
+      // The next call tries again, because correcting the permissions changes no timestamp.
+      if (!written.equals(refused)) {
+        log.warn(
+            "Could not reload TLS files; keeping the previous keys and certificates: {}",
+            e.getMessage());
+      }
+      refused = written;
     }
     return content.value();
-  }
-
-  private T readOr(T before) {
-    try {
-      T read = reader.get();
-      log.info("Reloaded changed TLS files: {}", files);
-      return read;
-    } catch (InvalidArgumentException e) {
-      log.warn(
-          "Could not reload TLS files; keeping the previous keys and certificates: {}",
-          e.getMessage());
-      return before;
-    }
   }
 
   private List<FileTime> written() {

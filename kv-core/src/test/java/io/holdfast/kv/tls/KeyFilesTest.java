@@ -1,10 +1,14 @@
 package io.holdfast.kv.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.HandOff;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -69,7 +73,6 @@ class KeyFilesTest {
     write(certificate, "two", 2);
     assertEquals("one", files.newest());
     assertEquals("one", files.newest());
-    assertEquals(2, reads, "it looks at bad files once");
 
     write(key, "two", 3);
     assertEquals("two", files.newest());
@@ -83,6 +86,28 @@ class KeyFilesTest {
 
     write(certificate, "two", 2);
     write(key, "two", 2);
+    assertEquals("two", files.newest());
+  }
+
+  @Test
+  void shouldReadFilesThatWereRepairedWithoutANewTimestampAndWarnOnce() throws IOException {
+    KeyFiles<String> files = files();
+    write(certificate, "two", 2);
+    var log = new ByteArrayOutputStream();
+    HandOff.flush();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      assertEquals("one", files.newest());
+      assertEquals("one", files.newest());
+      HandOff.flush();
+    } finally {
+      System.setErr(original);
+    }
+    assertEquals(
+        1, log.toString(UTF_8).lines().filter(line -> line.contains("Could not reload")).count());
+
+    write(key, "two", 1);
     assertEquals("two", files.newest());
   }
 

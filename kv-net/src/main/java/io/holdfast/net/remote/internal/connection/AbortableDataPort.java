@@ -10,10 +10,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.Certificate;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ public final class AbortableDataPort extends SocketDataPort {
 
     void handshakeStarted();
 
+    /** Receives the certificate chain that the client sends, possibly several times. */
+    void presented(List<Certificate> chain);
+
     void handshakeCompleted(boolean sentCertificate);
 
     /** Called on the reading thread when the socket has closed or the TLS handshake has failed. */
@@ -52,6 +57,9 @@ public final class AbortableDataPort extends SocketDataPort {
 
   /** The socket beneath TLS, whose close neither blocks nor flushes. */
   private volatile @Nullable Socket plain;
+
+  /** Set only during the handshake, while no other thread knows the socket. */
+  private @Nullable SSLSocket handshaking;
 
   private volatile long received;
   private volatile boolean aborted;
@@ -78,21 +86,36 @@ public final class AbortableDataPort extends SocketDataPort {
             requireNonNull(tls)
                 .getSocketFactory()
                 .createSocket(
-                    new LoginSocket(socket, () -> accepted), endpoint.url().host(), port, true);
+                    new LoginSocket(socket, () -> accepted, this::reportCertificates),
+                    endpoint.url().host(),
+                    port,
+                    true);
     secure.setUseClientMode(true);
     acceptAlias(secure, endpoint.alias());
     owner.handshakeStarted();
+    handshaking = secure;
     try {
       secure.startHandshake();
     } catch (IOException e) {
       owner.endOfInput(e);
       throw e;
+    } finally {
+      handshaking = null;
     }
     owner.handshakeCompleted(secure.getSession().getLocalCertificates() != null);
     socket = secure;
     in = secure.getInputStream();
     out = secure.getOutputStream();
     isSecure = true;
+  }
+
+  /** Under TLS 1.2 a rejection fails the handshake, and the JDK then discards its session. */
+  private void reportCertificates() {
+    SSLSession session = handshaking == null ? null : handshaking.getHandshakeSession();
+    Certificate[] chain = session == null ? null : session.getLocalCertificates();
+    if (chain != null) {
+      requireNonNull(owner).presented(List.of(chain));
+    }
   }
 
   /** The JDK accepts a certificate for the server name that it sent, or else for the host. */

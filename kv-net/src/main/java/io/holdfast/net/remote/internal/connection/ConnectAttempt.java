@@ -7,8 +7,12 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,7 @@ final class ConnectAttempt {
   private final ConnectionSettings settings;
   private Stage stage = Stage.CONNECTING;
   private boolean sentCertificate;
+  private List<Certificate> ownChain = List.of();
   private String greeting = "";
   private String serverError = "";
   private @Nullable Throwable error;
@@ -55,6 +60,10 @@ final class ConnectAttempt {
 
   void handshakeStarted() {
     stage = Stage.HANDSHAKING;
+  }
+
+  void presented(List<Certificate> chain) {
+    ownChain = chain;
   }
 
   void handshakeCompleted(boolean withCertificate) {
@@ -99,7 +108,7 @@ final class ConnectAttempt {
     boolean alert = detail.contains("Received fatal alert");
     if (alert && (detail.contains("certificate") || detail.contains("unknown_ca"))) {
       return new AttemptFailedException(
-          Kind.REJECTED_CLIENT, REJECTED + " (" + detail + "): " + SPECIFY);
+          Kind.REJECTED_CLIENT, REJECTED + " (" + detail + "): " + SPECIFY + ownExpiry());
     }
     // A reset can overtake the alert.
     if (stage == Stage.ENCRYPTED && !sentCertificate && greeting.contains("\"tls_verify\":true")) {
@@ -123,7 +132,24 @@ final class ConnectAttempt {
         (stage != Stage.CONNECTED || greeting.startsWith("INFO"))
             && mismatch() == null
             && (serverError.isEmpty() || serverError.contains("Timeout"));
-    return new AttemptFailedException(cutOff ? Kind.LOGIN_CUT_OFF : Kind.UNAVAILABLE, unfinished());
+    return new AttemptFailedException(
+        cutOff ? Kind.LOGIN_CUT_OFF : Kind.UNAVAILABLE, unfinished() + ownExpiry());
+  }
+
+  /** The server's alert gives no reason, so names an expired certificate that the client sent. */
+  private String ownExpiry() {
+    for (int i = 0; i < ownChain.size(); i++) {
+      if (ownChain.get(i) instanceof X509Certificate own) {
+        Instant end = own.getNotAfter().toInstant();
+        if (Instant.now().isAfter(end)) {
+          return "; %s expired at %s"
+              .formatted(
+                  i == 0 ? "the client's certificate" : "a CA certificate in the client's chain",
+                  end);
+        }
+      }
+    }
+    return "";
   }
 
   private String unreachable() {

@@ -16,6 +16,7 @@ import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.api.ServerInfo;
 import java.io.IOException;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -343,6 +344,11 @@ final class JnatsConnection implements ServerConnection {
     @Override
     public void handshakeStarted() {
       inOrder(attempt::handshakeStarted);
+    }
+
+    @Override
+    public void presented(List<Certificate> chain) {
+      inOrder(() -> attempt.presented(chain));
     }
 
     @Override

@@ -18,10 +18,12 @@ import java.util.function.BooleanSupplier;
 final class LoginSocket extends Socket {
   private final Socket plain;
   private final BooleanSupplier accepted;
+  private final Runnable beforeWrite;
 
-  LoginSocket(Socket plain, BooleanSupplier accepted) {
+  LoginSocket(Socket plain, BooleanSupplier accepted, Runnable beforeWrite) {
     this.plain = plain;
     this.accepted = accepted;
+    this.beforeWrite = beforeWrite;
   }
 
   @Override
@@ -29,6 +31,7 @@ final class LoginSocket extends Socket {
     return new FilterOutputStream(plain.getOutputStream()) {
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
+        beforeWrite.run();
         try {
           out.write(bytes, offset, length);
         } catch (SocketException e) {

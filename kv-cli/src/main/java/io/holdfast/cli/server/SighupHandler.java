@@ -50,7 +50,7 @@ final class SighupHandler {
       Log log = Log.of(SighupHandler.class);
       log.warn(
           "SIGHUP is ignored because the parent process disabled it, as nohup does;"
-              + " reloading users and certificates requires a restart");
+              + " reloading users and certificates requires 'watch_files: true' or a restart");
     }
     synchronized (this) {
       action = what;

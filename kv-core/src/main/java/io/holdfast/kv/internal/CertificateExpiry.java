@@ -134,8 +134,13 @@ public record CertificateExpiry(Path file, boolean authority, Instant start, Ins
 
   /** Says when the certificate expires, and how to renew it. */
   public String advice(Instant now) {
+    return advice(now, REMEDY);
+  }
+
+  /** Says when the certificate expires, followed by {@code remedy}. */
+  public String advice(Instant now, String remedy) {
     return "%s %s at %s: %s"
-        .formatted(subject(), isExpired(now) ? "expired" : "expires", end, REMEDY);
+        .formatted(subject(), isExpired(now) ? "expired" : "expires", end, remedy);
   }
 
   private String subject() {

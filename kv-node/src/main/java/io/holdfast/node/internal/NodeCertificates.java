@@ -5,6 +5,7 @@ import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.kv.tls.PemFiles;
 import io.holdfast.net.tls.ServerTls;
 import io.holdfast.net.tls.TlsOptions;
@@ -32,6 +33,10 @@ public final class NodeCertificates implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration REMINDER = Duration.ofDays(1);
 
+  static final String RELOAD =
+      "has been renewed on disk, but clients still get the previous one: reload the node (send"
+          + " SIGHUP to a server, or call reload on an embedded node)";
+
   /**
    * The certificate for clients, with its dates.
    *
@@ -45,6 +50,10 @@ public final class NodeCertificates implements AutoCloseable {
   private final List<Runnable> onClose = new ArrayList<>();
   private volatile Loaded clients;
 
+  /** The renewed chain on disk that clients do not get yet, or empty. */
+  private volatile List<CertificateExpiry> renewed = List.of();
+
+  private List<CertificateExpiry> seen = List.of();
   private List<String> logged = List.of();
   private Instant loggedAt = Instant.MIN;
 
@@ -125,6 +134,8 @@ public final class NodeCertificates implements AutoCloseable {
   /** Uses the result of {@link #checkChanges} for new connections. */
   public synchronized void install(Loaded checked) {
     clients = checked;
+    renewed = List.of();
+    seen = List.of();
     if (peers != null && checked.peers() != null) {
       peers.install(checked.peers());
     }
@@ -151,12 +162,58 @@ public final class NodeCertificates implements AutoCloseable {
       timer.startWithRecovery();
       onClose.add(timer::close);
     }
+    if (clients.tls() != null) {
+      // A read can block for ever, so it must not use the node's scheduler.
+      var reader = ThreadScheduler.create("holdfast-certificates");
+      var polls = new Repeating("look for a renewed certificate", reader, INTERVAL, this::poll);
+      polls.startWithRecovery();
+      onClose.add(polls::close);
+      onClose.add(reader::close);
+    }
+  }
+
+  /** Looks for a renewal of the certificate for clients, without installing it. Blocks on I/O. */
+  void poll() {
+    List<CertificateExpiry> chain;
+    try {
+      chain = CertificateExpiry.read(current().options().certificate(), null);
+    } catch (InvalidArgumentException unusable) {
+      chain = List.of(); // The check before a restart reports that.
+    }
+    compare(chain, Instant.now());
+  }
+
+  /** Two polls in a row must see a renewal, so that a prompt reload causes no warning. */
+  private synchronized void compare(List<CertificateExpiry> chain, Instant now) {
+    List<CertificateExpiry> before = renewed;
+    renewed = chain.equals(seen) && isRenewal(chain, now) ? chain : List.of();
+    seen = chain;
+    if (awaitsReload() && !renewed.equals(before)) {
+      log.warn("TLS: the certificate in {} {}", chain.get(0).file(), RELOAD);
+    }
+  }
+
+  /** A reload would refuse a chain that is not valid now. */
+  private boolean isRenewal(List<CertificateExpiry> chain, Instant now) {
+    return !clients.dates().containsAll(chain)
+        && chain.stream().noneMatch(each -> each.isExpired(now) || now.isBefore(each.start()));
+  }
+
+  boolean awaitsReload() {
+    return !renewed.isEmpty();
+  }
+
+  private String remedy(CertificateExpiry inUse) {
+    List<CertificateExpiry> chain = renewed;
+    boolean replaced =
+        !chain.isEmpty() && chain.get(0).file().equals(inUse.file()) && !chain.contains(inUse);
+    return replaced ? "it " + RELOAD : CertificateExpiry.REMEDY;
   }
 
   /** Logs the certificates that expire soon: once a day, and whenever that changes. */
   public synchronized void warn(Instant now) {
     List<CertificateExpiry> due = all().distinct().filter(each -> each.isDue(now)).toList();
-    List<String> lines = due.stream().map(each -> each.advice(now)).toList();
+    List<String> lines = due.stream().map(each -> each.advice(now, remedy(each))).toList();
     if (lines.equals(logged) && now.isBefore(loggedAt.plus(REMINDER))) {
       return;
     }
@@ -164,9 +221,9 @@ public final class NodeCertificates implements AutoCloseable {
     loggedAt = now;
     for (CertificateExpiry each : due) {
       if (each.isExpired(now)) {
-        log.error("TLS: {}", each.advice(now));
+        log.error("TLS: {}", each.advice(now, remedy(each)));
       } else {
-        log.warn("TLS: {}", each.advice(now));
+        log.warn("TLS: {}", each.advice(now, remedy(each)));
       }
     }
   }
@@ -204,12 +261,7 @@ public final class NodeCertificates implements AutoCloseable {
         ? Optional.empty()
         : Optional.of(loaded.dates().get(0))
             .filter(own -> own.isExpired(now))
-            .map(
-                own ->
-                    "the node's certificate expired at "
-                        + own.end()
-                        + ": "
-                        + CertificateExpiry.REMEDY);
+            .map(own -> "the node's certificate expired at " + own.end() + ": " + remedy(own));
   }
 
   private double remainingSeconds(boolean authority) {

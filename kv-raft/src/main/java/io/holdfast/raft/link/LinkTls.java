@@ -142,7 +142,7 @@ public final class LinkTls {
     try {
       install(prepare());
       refused = List.of();
-      logger.info("Reloaded changed TLS files: {}", files);
+      logger.info("Reloaded changed TLS files for peers: {}", files);
     } catch (InvalidArgumentException e) {
       // Tried again at the next poll, because a certificate may not be valid yet.
       if (!seen.equals(refused)) {

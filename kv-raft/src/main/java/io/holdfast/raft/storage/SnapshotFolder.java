@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
@@ -34,6 +35,7 @@ public final class SnapshotFolder implements AutoCloseable {
   // Guarded by the lock.
   private @Nullable SnapshotFile latest;
   private boolean drafting;
+  private @Nullable Draft suspended;
   private volatile long latestBytes;
   private volatile long latestIndex;
   private volatile boolean closed;
@@ -149,10 +151,48 @@ public final class SnapshotFolder implements AutoCloseable {
     return draft(null);
   }
 
+  /** Keeps an unfinished draft until it is resumed, another begins, or the folder is closed. */
+  @Internal
+  public void suspend(Draft draft) {
+    lock.lock();
+    try {
+      suspended = draft;
+      if (closed) {
+        discardSuspended();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Takes back a suspended draft. Returns false if it has been discarded. */
+  @Internal
+  public boolean resume(Draft draft) {
+    lock.lock();
+    try {
+      boolean kept = draft.equals(suspended);
+      if (kept) {
+        suspended = null;
+      }
+      return kept;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void discardSuspended() {
+    Draft draft = suspended;
+    suspended = null;
+    if (draft != null) {
+      draft.close();
+    }
+  }
+
   private Draft draft(@Nullable Meta meta) {
     lock.lock();
     try {
       check();
+      discardSuspended();
       if (drafting) {
         throw new IllegalStateException("another snapshot is already being written at " + folder);
       }
@@ -293,6 +333,7 @@ public final class SnapshotFolder implements AutoCloseable {
   public void close() {
     lock.lock();
     try {
+      discardSuspended();
       var open = closed ? null : latest;
       closed = true;
       if (open != null) {

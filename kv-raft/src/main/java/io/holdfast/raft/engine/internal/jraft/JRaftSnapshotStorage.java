@@ -10,6 +10,7 @@ import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.storage.SnapshotFolder;
+import org.jspecify.annotations.Nullable;
 
 /** Adapts {@link SnapshotFolder} to JRaft. Thread-safe. */
 public final class JRaftSnapshotStorage implements SnapshotStorage {
@@ -20,6 +21,9 @@ public final class JRaftSnapshotStorage implements SnapshotStorage {
   private final Member self;
   private final SnapshotChunks chunks;
 
+  /** JRaft runs one download at a time, each on a new thread. */
+  private volatile @Nullable PartialDownload interrupted;
+
   public JRaftSnapshotStorage(SnapshotFolder folder, SoleVoter sole, Member self) {
     this.folder = folder;
     this.sole = sole;
@@ -29,6 +33,21 @@ public final class JRaftSnapshotStorage implements SnapshotStorage {
 
   public SnapshotChunks chunks() {
     return chunks;
+  }
+
+  /** Keeps an interrupted download, until any other snapshot is written. */
+  void suspend(PartialDownload download) {
+    folder.suspend(download.draft());
+    interrupted = download;
+  }
+
+  /** Takes the interrupted download of {@code source}, or returns null. */
+  @Nullable PartialDownload resume(SnapshotSource source) {
+    PartialDownload last = interrupted;
+    interrupted = null;
+    return last != null && last.source().equals(source) && folder.resume(last.draft())
+        ? last
+        : null;
   }
 
   @Override

@@ -11,8 +11,8 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.storage.SnapshotFolder;
+import io.holdfast.raft.storage.SnapshotFolder.Draft;
 import java.io.IOException;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * Downloads the leader's snapshot one chunk at a time, in bounded memory. The file is verified,
  * synced and installed atomically; until then the old snapshot remains (guarantee G18).
  *
+ * <p>JRaft cancels a copy whenever heartbeats are late, which is common on a lossy link. The next
+ * copy of the same snapshot therefore continues where this one was interrupted.
+ *
  * <p>Runs on its own thread. JRaft reads the result after {@link #join}. Any thread may call {@link
  * #cancel}: each side writes one volatile field before reading the other's.
  */
 final class SnapshotCopy extends SnapshotCopier {
   private static final Log logger = Log.of(SnapshotCopy.class);
-
-  /** Outlasts a reconnect, so that a short stall does not discard what has been downloaded. */
-  private static final int MAX_CHUNK_ATTEMPTS = 10;
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -81,7 +81,7 @@ final class SnapshotCopy extends SnapshotCopier {
     cancelled = true;
     CompletableFuture<GetFileResponse> awaited = waiting;
     if (awaited != null) {
-      awaited.completeExceptionally(new IOException("the snapshot download was cancelled"));
+      awaited.completeExceptionally(cancellation());
     }
   }
 
@@ -113,24 +113,41 @@ final class SnapshotCopy extends SnapshotCopier {
 
   private void fetch() throws IOException {
     long startNanos = System.nanoTime();
-    long copied = 0;
-    try (var draft = folder.beginCopy()) {
-      boolean whole = false;
-      while (!whole && !cancelled) {
-        GetFileResponse chunk = chunkWithRetries(copied);
+    PartialDownload earlier = snapshots.resume(source);
+    Draft draft = earlier == null ? folder.beginCopy() : earlier.draft();
+    long copied = earlier == null ? 0 : earlier.bytes();
+    boolean suspended = false;
+    try {
+      // A second request for a chunk would wait behind the first.
+      var next =
+          earlier == null || earlier.next().isCompletedExceptionally()
+              ? request(copied)
+              : earlier.next();
+      while (true) {
+        GetFileResponse chunk;
+        try {
+          chunk = await(next);
+        } catch (CompletionException interruption) {
+          snapshots.suspend(new PartialDownload(source, draft, copied, next));
+          suspended = true;
+          throw interruption;
+        }
         byte[] bytes = chunk.getData().toByteArray();
         if (bytes.length == 0 && !chunk.getEof()) {
           throw new IOException(source + " returned no data at byte " + copied);
         }
         draft.sink().write(bytes);
         copied += bytes.length;
-        whole = chunk.getEof();
-      }
-      if (!whole) {
-        setError(RaftError.ECANCELED, "the download of %s was cancelled", source);
-        return;
+        if (chunk.getEof()) {
+          break;
+        }
+        next = request(copied);
       }
       draft.commit();
+    } finally {
+      if (!suspended) {
+        draft.close();
+      }
     }
     reader = snapshots.open();
     logger.info(
@@ -140,24 +157,23 @@ final class SnapshotCopy extends SnapshotCopier {
         DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
-  private GetFileResponse chunkWithRetries(long offset) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return chunk(offset);
-      } catch (CompletionException e) {
-        // Without a first chunk there is nothing to keep.
-        if (offset == 0
-            || attempt == MAX_CHUNK_ATTEMPTS
-            || !(e.getCause() instanceof SocketException)) {
-          throw e;
-        }
-        backOff();
-      }
+  private GetFileResponse await(CompletableFuture<GetFileResponse> chunk) {
+    // A cancellation ends only the wait, and leaves the chunk to the next copy.
+    CompletableFuture<GetFileResponse> wait = chunk.copy();
+    waiting = wait;
+    if (cancelled) {
+      // A concurrent cancel() may have missed the new future.
+      throw new CompletionException(cancellation());
     }
+    return wait.join();
+  }
+
+  private static IOException cancellation() {
+    return new IOException("the snapshot download was cancelled");
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
-  private GetFileResponse chunk(long offset) {
+  private CompletableFuture<GetFileResponse> request(long offset) {
     var request =
         GetFileRequest.newBuilder()
             .setReaderId(source.index())
@@ -167,11 +183,6 @@ final class SnapshotCopy extends SnapshotCopier {
             .setReadPartly(true)
             .build();
     var answer = new CompletableFuture<GetFileResponse>();
-    waiting = answer;
-    if (cancelled) {
-      // A concurrent cancel() may have missed the new future.
-      cancel();
-    }
     client.getFile(
         source.leader().endpoint(),
         request,
@@ -182,15 +193,12 @@ final class SnapshotCopy extends SnapshotCopier {
             GetFileResponse response = getResponse();
             if (status.isOk() && response != null) {
               answer.complete(response);
-            } else if (status.getRaftError() == RaftError.EINTERNAL) {
-              // JRaft's code for a failure of the transport.
-              answer.completeExceptionally(new SocketException(source + ": " + status));
             } else {
               answer.completeExceptionally(new IOException(source + ": " + status));
             }
           }
         });
-    return answer.join();
+    return answer;
   }
 
   /**

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +57,7 @@ class SnapshotCopyTest {
   private SnapshotFolder leaders;
   private SnapshotFolder own;
   private final List<GetFileRequest> asked = new ArrayList<>();
+  private @Nullable JRaftSnapshotStorage storage;
 
   @BeforeEach
   void open() throws IOException {
@@ -126,13 +128,11 @@ class SnapshotCopyTest {
   }
 
   private SnapshotCopy copier(RaftClientService client, ThreadFactory threads) {
-    var sole = new SoleVoter(new PeerId("node-2", 0), voters -> {});
-    return new SnapshotCopy(
-        own,
-        new SnapshotSource(LEADER, INDEX),
-        client,
-        new JRaftSnapshotStorage(own, sole, new Member(2, 0)),
-        threads);
+    if (storage == null) {
+      var sole = new SoleVoter(new PeerId("node-2", 0), voters -> {});
+      storage = new JRaftSnapshotStorage(own, sole, new Member(2, 0));
+    }
+    return new SnapshotCopy(own, new SnapshotSource(LEADER, INDEX), client, storage, threads);
   }
 
   /** As the engine does. */
@@ -355,11 +355,50 @@ class SnapshotCopyTest {
     }
   }
 
+  private void loseSecondChunk() throws InterruptedException {
+    Message lost = ErrorResponse.newBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()).build();
+    assertFalse(copy(answer -> asked.size() == 2 ? lost : answer).isOk());
+  }
+
+  @Test
+  void shouldLetALocalSnapshotDisplaceAnInterruptedDownload() throws Exception {
+    loseSecondChunk();
+    take(own, 8, content(3));
+
+    assertTrue(copy(answer -> answer).isOk());
+    assertEquals(0, asked.get(2).getOffset());
+    assertArrayEquals(content(1), own.latest().orElseThrow().content().readAllBytes());
+  }
+
+  @Test
+  void shouldUseTheChunkThatACancelledCopyHasRequested() throws Exception {
+    var call = new CompletableFuture<Object[]>();
+    var first =
+        copier(
+            (RaftClientService)
+                Proxy.newProxyInstance(
+                    SnapshotCopyTest.class.getClassLoader(),
+                    new Class<?>[] {RaftClientService.class},
+                    (proxy, method, arguments) -> {
+                      call.complete(arguments);
+                      return new CompletableFuture<Message>();
+                    }));
+    first.start();
+    Object[] pending = call.join();
+    first.cancel();
+    first.join();
+    answer(new SnapshotChunks(leaders).answer((GetFileRequest) pending[1]), pending[3]);
+
+    assertTrue(copy(answer -> answer).isOk());
+    assertEquals(SnapshotChunks.MAX_BYTES, asked.get(0).getOffset());
+    assertArrayEquals(content(1), own.latest().orElseThrow().content().readAllBytes());
+  }
+
   @Test
   void shouldContinueAtTheSameByteAfterALostConnection() throws Exception {
-    Message lost = ErrorResponse.newBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()).build();
+    loseSecondChunk();
 
-    SnapshotCopy copy = copy(answer -> asked.size() == 2 ? lost : answer);
+    SnapshotCopy copy = copy(answer -> answer);
 
     assertTrue(copy.isOk(), copy::toString);
     assertArrayEquals(content(1), own.latest().orElseThrow().content().readAllBytes());

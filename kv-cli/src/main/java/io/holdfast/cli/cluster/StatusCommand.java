@@ -8,6 +8,7 @@ import io.holdfast.cli.support.TerminalText;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.console.internal.inspect.RestartProblems;
+import io.holdfast.console.internal.inspect.UnreachableLeader;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
@@ -92,10 +93,14 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     if (!check) {
       return ExitCode.DONE;
     }
-    List<String> others = otherClusters(Waiting.on(cluster.findings()));
+    List<NodeFinding> findings = Waiting.on(cluster.findings());
+    List<String> others = otherClusters(findings);
     if (status.leader().isEmpty()) {
-      throw new UnavailableException(
-          joined("the cluster has no leader: start or reconnect a majority of its nodes", others));
+      String cause =
+          UnreachableLeader.of(status, findings)
+              .map(problem -> problem.summary() + ": check the network between the nodes")
+              .orElse("the cluster has no leader: start or reconnect a majority of its nodes");
+      throw new UnavailableException(joined(cause, others));
     }
     String problems =
         status.nodes().stream()

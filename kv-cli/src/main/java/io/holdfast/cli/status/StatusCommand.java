@@ -81,9 +81,12 @@ public final class StatusCommand implements Callable<Integer> {
       boolean mayMonitor = checkNodes(cluster, problems);
       checkCredentials(cluster, problems);
       problems.checkStores(Waiting.on(stores));
-      available = problems.count(Problem.Kind.NO_LEADER) == 0;
+      available = !problems.lacksLeader();
       if (!available) {
-        problems.skip("quota and buckets: there is no leader");
+        problems.skip(
+            problems.count(Problem.Kind.NO_LEADER) > 0
+                ? "quota and buckets: there is no leader"
+                : "quota and buckets: this node cannot reach the leader");
       } else {
         try (var store = client.connect(scheduler)) {
           checkQuota(cluster, store, problems);

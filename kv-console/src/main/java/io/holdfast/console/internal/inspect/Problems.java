@@ -24,6 +24,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the problems that the console, its gauges and {@code holdfast status} show. The caller
@@ -51,9 +52,17 @@ public final class Problems {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
+  private @Nullable ClusterStatus nodes;
+
   /** Checks the leader and the nodes. */
   public void checkNodes(ClusterStatus status) {
+    nodes = status;
     ClusterProblems.of(status).forEach(this::add);
+  }
+
+  /** Returns whether {@link #checkNodes} found no leader that answers. */
+  public boolean lacksLeader() {
+    return nodes != null && nodes.leader().isEmpty();
   }
 
   /** Checks the links between the nodes, and their files on disk. */
@@ -62,8 +71,11 @@ public final class Problems {
     RestartProblems.unchecked(reports).forEach(this::skip);
   }
 
-  /** Adds what the nodes have observed themselves. */
+  /** Adds what the nodes have observed themselves. Call after {@link #checkNodes}. */
   public void checkFindings(List<NodeFinding> findings) {
+    if (nodes != null) {
+      UnreachableLeader.of(nodes, findings).ifPresent(this::replaceNoLeader);
+    }
     for (NodeFinding finding : findings) {
       if (finding.kind().equals(NodeFinding.OTHER_CLUSTER)) {
         add(ClusterProblems.ofOtherCluster(finding));
@@ -141,6 +153,18 @@ public final class Problems {
   /** Records what could not be checked, and why. */
   public void skip(String whatAndWhy) {
     skipped.add(whatAndWhy);
+  }
+
+  private void replaceNoLeader(Problem unreachable) {
+    remove(Problem.Kind.NO_LEADER, "");
+    remove(Problem.Kind.NODE_DOWN, unreachable.name());
+    add(unreachable);
+  }
+
+  private void remove(Problem.Kind kind, String name) {
+    if (listed.removeIf(each -> each.kind() == kind && each.name().equals(name))) {
+      counts.merge(kind, -1, Integer::sum);
+    }
   }
 
   private void add(Problem problem) {

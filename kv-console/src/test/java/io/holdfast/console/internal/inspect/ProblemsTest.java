@@ -16,6 +16,7 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.cluster.RestartReport.Trust;
@@ -162,6 +163,27 @@ class ProblemsTest {
             new RestartReport("n2", List.of("n1"), "", Trust.NONE, Trust.NONE)));
 
     assertEquals(expected, problems.count(Kind.NODE_LINK_BROKEN));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNKNOWN, false, n1, node-link-broken",
+    "UNKNOWN, false, n9, no-leader node-down",
+    "UNKNOWN, true, n1, no-leader",
+    "LEADER, true, n1, ''"
+  })
+  void shouldDistinguishAnUnreachableLeaderFromNone(
+      Role role, boolean answers, String sender, String expected) {
+    var problems = new Problems();
+    var first = new NodeStatus("n1", 1, 0, "a:1", role, answers, 1, "", "");
+    var second = new NodeStatus("n2", 2, 0, "a:2", Role.UNKNOWN, true, 1, "", "");
+    problems.checkNodes(new ClusterStatus("c", 1, 1, List.of(first, second)));
+    problems.checkFindings(List.of(new NodeFinding("n2", NodeFinding.ACTIVE_LEADER, sender)));
+
+    assertEquals(
+        expected, String.join(" ", problems.list().stream().map(p -> p.kind().id()).toList()));
+    assertEquals(0, problems.omitted());
+    assertEquals(role != Role.LEADER, problems.lacksLeader());
   }
 
   /** Writes holds and tickets as lock clients do. Every semaphore has two permits. */

@@ -72,10 +72,11 @@ final class Episode {
     watchers = Together.all(watching);
   }
 
+  /** Returns the addresses of the proxies, so that the faults of client links enter the history. */
   private List<String> urls(int first) {
     var urls = new ArrayList<String>();
     for (int i = 0; i < FaultCluster.NODES; i++) {
-      urls.add(cluster.url(1 + (first + i) % FaultCluster.NODES));
+      urls.add("nats://" + cluster.net().advertised(1 + (first + i) % FaultCluster.NODES));
     }
     return urls;
   }

@@ -43,6 +43,16 @@ enum Fault {
   DELAY,
   /** Connections between nodes break again and again. */
   CUTS,
+  /** A follower needs a snapshot, and its links carry only 1 to 3 Mbit/s. */
+  THIN_SNAPSHOT,
+  /** The links between a node and its peers stall briefly, again and again. */
+  PEER_STALLS,
+  /** The same between the leader and its clients. */
+  CLIENT_STALLS,
+  /** Large packets vanish between a node and its peers. */
+  PEER_MTU,
+  /** The same between the leader and its clients. */
+  CLIENT_MTU,
   /** The lead is handed to a node of choice. */
   TRANSFER,
   /** Each sync of the leader takes 200 ms. */
@@ -91,10 +101,11 @@ enum Fault {
   MOVE_NODE;
 
   private static final Set<Fault> OF_LINKS =
-      EnumSet.of(ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER, DROP_CLIENTS);
+      EnumSet.of(
+          ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER, DROP_CLIENTS, PEER_MTU);
 
   private static final Set<Fault> WITHOUT_MAJORITY =
-      EnumSet.of(KILL_ALL, CUTS, REMOVE_NODE, MOVE_NODE, FULL_ALL);
+      EnumSet.of(KILL_ALL, CUTS, REMOVE_NODE, MOVE_NODE, FULL_ALL, PEER_MTU, CLIENT_MTU);
 
   /** Returns whether the nodes must run on {@link Volumes}. */
   boolean needsVolumes() {
@@ -161,6 +172,16 @@ enum Fault {
       case BRIDGE -> LinkFaults.bridge(cluster.net(), any, 1 + any % FaultCluster.NODES);
       case DELAY -> LinkFaults.delay(cluster.net(), 100);
       case CUTS -> LinkFaults.cuts(cluster.net());
+      case THIN_SNAPSHOT -> {
+        int leader = leader(cluster);
+        yield ThinSnapshot.play(cluster, leader, follower(leader), random);
+      }
+      case PEER_STALLS -> PoorLinks.ofPeers(cluster, any, random).stall();
+      case CLIENT_STALLS -> PoorLinks.ofClients(cluster, leader(cluster), random).stall();
+      case PEER_MTU ->
+          PoorLinks.ofPeers(cluster, random.nextBoolean() ? leader(cluster) : any, random)
+              .dropLargePackets();
+      case CLIENT_MTU -> PoorLinks.ofClients(cluster, leader(cluster), random).dropLargePackets();
       case SLOW_DISK -> DiskFaults.slow(cluster, leader(cluster));
       case SLOW_LEADER -> DiskFaults.slowLeader(cluster, leader(cluster));
       case BLOCKED_READ -> BlockedRead.play(cluster, leader(cluster), random);

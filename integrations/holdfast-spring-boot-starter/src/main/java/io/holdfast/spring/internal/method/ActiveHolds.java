@@ -5,9 +5,10 @@ import io.holdfast.locks.HoldState;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.AopInfrastructureBean;
 
 /** The holds of annotated methods, for the Actuator endpoint. Thread-safe. */
-public final class ActiveHolds {
+public final class ActiveHolds implements AopInfrastructureBean {
   private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
 
   void add(Hold hold) {

@@ -19,7 +19,8 @@ final class AdviceOrder implements BeanPostProcessor {
       for (Advisor advisor : proxy.getAdvisors()) {
         if (advisor.getAdvice() instanceof LockInterceptor) {
           lock = advisor;
-        } else if (advisor.getAdvice() instanceof InsideAdvice) {
+        } else if (advisor.getAdvice() instanceof InsideAdvice
+            && proxy.indexOf(advisor) < proxy.getAdvisorCount() - 1) {
           proxy.removeAdvisor(advisor);
           proxy.addAdvisor(advisor);
         } else if (lock == null && isRetry(advisor)) {

@@ -33,7 +33,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Registers the advisors. They look up their collaborators on first use, because Spring creates
- * advisors before it can configure other beans.
+ * advisors before it can configure other beans. They must need no bean that Spring would try to
+ * proxy, not even this class: it would then create other libraries' advisors, and proxy the beans
+ * that those need without the unfinished ones.
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -44,20 +46,20 @@ public class MethodConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  ActiveHolds holdfastActiveHolds() {
+  static ActiveHolds holdfastActiveHolds() {
     return new ActiveHolds();
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  LockInterceptor holdfastLockInterceptor(
+  static LockInterceptor holdfastLockInterceptor(
       ConfigurableListableBeanFactory beans, ActiveHolds active) {
     return new LockInterceptor(beans, active);
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  Advisor holdfastInsideAdvisor() {
+  static Advisor holdfastInsideAdvisor() {
     var annotated =
         InsideAdvice.ANNOTATIONS.stream()
             .map(MethodConfiguration::annotated)
@@ -72,6 +74,11 @@ public class MethodConfiguration {
     return new AdviceOrder();
   }
 
+  @Bean
+  static EarlyBeans holdfastEarlyBeans() {
+    return new EarlyBeans();
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
   static class Transactions {
@@ -80,6 +87,11 @@ public class MethodConfiguration {
     @Bean
     static TransactionListener.Installer holdfastCommitCheck() {
       return new TransactionListener.Installer();
+    }
+
+    @Bean
+    static TransactionListener.EarlyInstaller holdfastEarlyCommitCheck() {
+      return new TransactionListener.EarlyInstaller();
     }
 
     /** Lazy, so that only an application with a fenced method waits for its migrations. */
@@ -109,13 +121,13 @@ public class MethodConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  Advisor holdfastLockAdvisor(LockInterceptor interceptor) {
+  static Advisor holdfastLockAdvisor(LockInterceptor interceptor) {
     return advisor(annotated(DistributedLock.class), LOCK_ORDER, interceptor);
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  Advisor holdfastLeaderAdvisor(ObjectProvider<ApplicationLeader> provider) {
+  static Advisor holdfastLeaderAdvisor(ObjectProvider<ApplicationLeader> provider) {
     SingletonSupplier<ApplicationLeader> leader = SingletonSupplier.of(() -> provider.getObject());
     return advisor(
         annotated(LeaderOnly.class), LOCK_ORDER - 1, call -> leader.obtain().invokeIfLeader(call));

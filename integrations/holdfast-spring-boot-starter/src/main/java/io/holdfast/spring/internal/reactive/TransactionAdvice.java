@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ public final class TransactionAdvice implements BeanPostProcessor {
         && bean.getClass().getPackage() == TransactionalOperator.class.getPackage()) {
       return new Operator(operator, this);
     }
-    if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+    if (bean instanceof Advised proxy && !proxy.isFrozen() && !isGuarded(proxy)) {
       for (Advisor advisor : proxy.getAdvisors()) {
         if (advisor.getAdvice() instanceof TransactionInterceptor interceptor) {
           proxy.addAdvisor(proxy.indexOf(advisor), advisor(this::outside));
@@ -74,15 +75,23 @@ public final class TransactionAdvice implements BeanPostProcessor {
     return bean;
   }
 
+  private static boolean isGuarded(Advised proxy) {
+    return Stream.of(proxy.getAdvisors())
+        .anyMatch(
+            each ->
+                each instanceof DefaultPointcutAdvisor advisor
+                    && advisor.getPointcut() instanceof ReactiveMethods);
+  }
+
   private static Advisor advisor(MethodInterceptor advice) {
-    var reactive =
-        new StaticMethodMatcherPointcut() {
-          @Override
-          public boolean matches(Method method, Class<?> type) {
-            return method.getReturnType() == Mono.class || method.getReturnType() == Flux.class;
-          }
-        };
-    return new DefaultPointcutAdvisor(reactive, advice);
+    return new DefaultPointcutAdvisor(new ReactiveMethods(), advice);
+  }
+
+  private static final class ReactiveMethods extends StaticMethodMatcherPointcut {
+    @Override
+    public boolean matches(Method method, Class<?> type) {
+      return method.getReturnType() == Mono.class || method.getReturnType() == Flux.class;
+    }
   }
 
   private @Nullable Object outside(MethodInvocation intercepted) throws Throwable {

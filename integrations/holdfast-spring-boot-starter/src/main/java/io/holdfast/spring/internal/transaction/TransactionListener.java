@@ -1,12 +1,14 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.hold.CurrentCall;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -42,17 +44,32 @@ public final class TransactionListener implements TransactionExecutionListener {
         : null;
   }
 
-  /** Gives every manager bean a listener. */
-  public static final class Installer implements BeanPostProcessor {
+  /** Gives every manager bean a listener. Unordered, so that it sees a substituted manager. */
+  public static class Installer implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
       if (bean instanceof PlatformTransactionManager
           && bean instanceof ConfigurableTransactionManager manager
           && manager.getTransactionExecutionListeners().stream()
               .noneMatch(TransactionListener.class::isInstance)) {
-        manager.addListener(new TransactionListener(manager));
+        var listener = new TransactionListener(manager);
+        try {
+          manager.addListener(listener);
+        } catch (UnsupportedOperationException immutable) {
+          manager.setTransactionExecutionListeners(
+              new ArrayList<>(manager.getTransactionExecutionListeners()));
+          manager.addListener(listener);
+        }
       }
       return bean;
+    }
+  }
+
+  /** Reaches the managers that a post-processor needs, or hides in a wrapper. */
+  public static final class EarlyInstaller extends Installer implements PriorityOrdered {
+    @Override
+    public int getOrder() {
+      return LOWEST_PRECEDENCE;
     }
   }
 

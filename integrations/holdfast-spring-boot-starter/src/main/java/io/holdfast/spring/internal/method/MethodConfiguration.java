@@ -79,6 +79,11 @@ public class MethodConfiguration {
     return new EarlyBeans();
   }
 
+  @Bean
+  static CycleProxies holdfastCycleProxies() {
+    return new CycleProxies();
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
   static class Transactions {

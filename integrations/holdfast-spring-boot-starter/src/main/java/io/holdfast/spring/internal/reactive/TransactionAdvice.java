@@ -19,7 +19,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.TransactionCallback;
 import org.springframework.transaction.reactive.TransactionalOperator;
@@ -31,7 +31,7 @@ import reactor.util.context.ContextView;
  * Guards the reactive transactions that begin under a grant. A transaction manager's listeners do
  * not see Reactor's context, so this surrounds {@code @Transactional} and the operator beans.
  */
-public final class TransactionAdvice implements BeanPostProcessor {
+public final class TransactionAdvice implements SmartInstantiationAwareBeanPostProcessor {
   private static final String STATE = TransactionAdvice.class.getName();
 
   /** A reactive transaction runs the method on subscription, and any other kind at once. */
@@ -55,6 +55,12 @@ public final class TransactionAdvice implements BeanPostProcessor {
   /** Returns whether an invocation runs in its own reactive transaction advice. */
   public static boolean covers(MethodInvocation invocation) {
     return ((ProxyMethodInvocation) invocation).getUserAttribute(STATE) == State.REACTIVE;
+  }
+
+  /** Reaches the proxy of a bean in a cycle. */
+  @Override
+  public Object getEarlyBeanReference(Object bean, String name) {
+    return bean instanceof Advised ? postProcessAfterInitialization(bean, name) : bean;
   }
 
   @Override

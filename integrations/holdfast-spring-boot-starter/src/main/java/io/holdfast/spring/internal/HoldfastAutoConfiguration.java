@@ -203,6 +203,12 @@ public class HoldfastAutoConfiguration {
         context);
   }
 
+  /** Follows the live configuration, whose values the provider may need. */
+  @Bean
+  LockProviderOrder holdfastLockProviderOrder() {
+    return new LockProviderOrder();
+  }
+
   /** Lazy, so that an application without live configuration needs no bucket. */
   @Bean(destroyMethod = "")
   @Lazy

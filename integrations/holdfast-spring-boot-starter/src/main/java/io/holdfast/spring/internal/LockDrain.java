@@ -13,7 +13,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
  * Lets lock holders finish on shutdown. As an initializer it is created before the application's
- * beans, so it is destroyed after them, and they can use locks until the end.
+ * beans, except those that the web server or a post-processor needs. So it is destroyed after them,
+ * and they can use locks until the end.
  */
 record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
     implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {

@@ -145,6 +145,11 @@ public class MethodConfiguration {
   }
 
   @Bean
+  BypassedMethods.InChildContexts holdfastChildContextCheck() {
+    return new BypassedMethods.InChildContexts();
+  }
+
+  @Bean
   ApplicationLeader holdfastLeader(
       Elections elections,
       HoldfastProperties properties,

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.kv.internal.logging.Log;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,11 +21,14 @@ import org.springframework.core.env.PropertySource;
 final class BucketImport extends PropertySource.StubPropertySource {
   static final String PREFIX = "holdfast:";
 
+  private static final Log log = Log.of(BucketImport.class);
+  private static final String MARKER = "import of " + PREFIX;
+
   final String bucket;
   final boolean optional;
 
   BucketImport(String bucket, boolean optional) {
-    super("import of " + PREFIX + bucket);
+    super(MARKER + bucket);
     this.bucket = bucket;
     this.optional = optional;
   }
@@ -35,6 +39,24 @@ final class BucketImport extends PropertySource.StubPropertySource {
         .filter(BucketImport.class::isInstance)
         .map(BucketImport.class::cast)
         .toList();
+  }
+
+  /** Applying values behind a library's wrapper would bypass what it does, such as decryption. */
+  static void warnOfWrapped(ConfigurableEnvironment environment) {
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source.getName().startsWith(MARKER) && !(source instanceof BucketImport)) {
+        String bucket = source.getName().substring(MARKER.length());
+        log.warn(
+            "Bucket '{}' {}, because {} wraps its property source. For current values, set"
+                + " holdfast.config.bucket={} and read the ConfigView bean",
+            bucket,
+            environment.getPropertySources().contains(PREFIX + bucket)
+                ? "is not followed, so its changes need a restart"
+                : "is not read at all",
+            source.getClass().getName(),
+            bucket);
+      }
+    }
   }
 
   boolean isApplied(ConfigurableEnvironment environment) {

@@ -88,6 +88,7 @@ public final class LiveConfig
 
   @Override
   public void initialize(ListableBeanFactory beans) {
+    BucketImport.warnOfWrapped(context.getEnvironment());
     if (imports.isEmpty()) {
       return;
     }

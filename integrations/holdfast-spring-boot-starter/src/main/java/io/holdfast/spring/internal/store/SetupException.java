@@ -13,7 +13,9 @@ public final class SetupException extends IllegalStateException {
    * The end of each remedy for a missing store, which an existing test suite is the first to meet.
    */
   public static final String IN_TESTS =
-      " To run tests without a server, put the lines holdfast.url= and holdfast.embedded.shared=true in"
+      " To run tests without a server, put the lines holdfast.url=, holdfast.embedded.shared=true,"
+          + " holdfast.leader.election=${random.uuid}, holdfast.jobs.bucket=jobs-${random.uuid} and"
+          + " holdfast.partitions.bucket=partitions-${random.uuid} in"
           + " src/test/resources/config/application.properties; see docs/guide/testing.md#spring-boot.";
 
   private final String problem;

@@ -1,8 +1,10 @@
 package io.holdfast.spring.internal.method;
 
+import io.holdfast.spring.internal.hold.Libraries;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -52,8 +54,11 @@ final class EarlyBeans
   public void initialize(ConfigurableListableBeanFactory beans) {
     for (String name : beans.getSingletonNames()) {
       Object bean = beans.getSingleton(name);
-      if (bean != null && AopUtils.isAopProxy(bean)) {
-        postProcessAfterInitialization(bean, name);
+      if (AopUtils.isAopProxy(bean) && bean instanceof Advised proxy) {
+        if (Libraries.TRANSACTIONS) {
+          MissedTransactions.addTo(proxy, beans);
+        }
+        postProcessAfterInitialization(proxy, name);
       }
     }
     processors = List.of();

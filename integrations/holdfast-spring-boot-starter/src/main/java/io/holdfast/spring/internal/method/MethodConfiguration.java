@@ -14,8 +14,11 @@ import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -48,13 +51,6 @@ public class MethodConfiguration {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static ActiveHolds holdfastActiveHolds() {
     return new ActiveHolds();
-  }
-
-  @Bean
-  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static LockInterceptor holdfastLockInterceptor(
-      ConfigurableListableBeanFactory beans, ActiveHolds active) {
-    return new LockInterceptor(beans, active);
   }
 
   @Bean
@@ -126,8 +122,20 @@ public class MethodConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static Advisor holdfastLockAdvisor(LockInterceptor interceptor) {
-    return advisor(annotated(DistributedLock.class), LOCK_ORDER, interceptor);
+  static LockAdvisor holdfastLockAdvisor() {
+    return new LockAdvisor();
+  }
+
+  /** Injection would search by type, which creates factory beans and so other advisors. */
+  @SuppressWarnings("serial")
+  static final class LockAdvisor extends DefaultPointcutAdvisor implements BeanFactoryAware {
+    @Override
+    public void setBeanFactory(BeanFactory beans) {
+      var active = beans.getBean("holdfastActiveHolds", ActiveHolds.class);
+      setAdvice(new LockInterceptor((ConfigurableBeanFactory) beans, active));
+      setPointcut(annotated(DistributedLock.class));
+      setOrder(LOCK_ORDER);
+    }
   }
 
   @Bean
@@ -140,8 +148,8 @@ public class MethodConfiguration {
 
   @Bean
   AnnotatedMethods holdfastAnnotatedMethods(
-      ConfigurableListableBeanFactory beans, LockInterceptor locks) {
-    return new AnnotatedMethods(beans, locks);
+      ConfigurableListableBeanFactory beans, LockAdvisor locks) {
+    return new AnnotatedMethods(beans, (LockInterceptor) locks.getAdvice());
   }
 
   @Bean

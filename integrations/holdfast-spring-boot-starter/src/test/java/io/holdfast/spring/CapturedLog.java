@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.kv.internal.logging.HandOff;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.stream.Stream;
 
 /** Collects what is logged until it is closed. */
 public final class CapturedLog implements AutoCloseable {
@@ -15,10 +16,13 @@ public final class CapturedLog implements AutoCloseable {
     System.setErr(new PrintStream(log, true, UTF_8));
   }
 
-  /** Returns the number of lines that contain the text. */
-  public long count(String text) {
+  /** Returns the number of lines that contain all the texts. */
+  public long count(String... texts) {
     HandOff.flush();
-    return log.toString(UTF_8).lines().filter(line -> line.contains(text)).count();
+    return log.toString(UTF_8)
+        .lines()
+        .filter(line -> Stream.of(texts).allMatch(line::contains))
+        .count();
   }
 
   @Override

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -34,6 +35,8 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 
 @Timeout(60)
 @Tag("extended")
@@ -60,6 +63,33 @@ class ConfigImportTest {
     @EventListener
     void on(ConfigChangedEvent event) {
       events.add(event);
+    }
+  }
+
+  static class Wrapping {
+    @Bean
+    BeanFactoryPostProcessor wrapper(ConfigurableEnvironment environment) {
+      var sources = environment.getPropertySources();
+      var wrapper = new PropertySource.StubPropertySource("import of holdfast:shop");
+      return beans -> sources.replace(wrapper.getName(), wrapper);
+    }
+  }
+
+  @Test
+  void shouldWarnIfALibraryWrapsTheImport() throws Exception {
+    String imported = "spring.config.import=holdfast:shop";
+    try (var log = new CapturedLog();
+        var node = HoldfastNode.builder().memory().listen(0).start()) {
+      node.store().createBucket(BucketConfig.of("shop")).put("size", "2");
+      Applications.start(Applications.Empty.class, Applications.url(node), imported).close();
+      assertEquals(0, log.count("wraps its property source"));
+
+      try (var context = Applications.start(Wrapping.class, Applications.url(node), imported)) {
+        assertEquals("2", context.getEnvironment().getProperty("size"));
+        assertEquals(1, log.count("Bucket 'shop' is not followed"));
+      }
+      Applications.start(Wrapping.class, Applications.MEMORY, imported).close();
+      assertEquals(1, log.count("Bucket 'shop' is not read at all"));
     }
   }
 

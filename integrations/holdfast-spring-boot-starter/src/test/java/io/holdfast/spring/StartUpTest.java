@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,9 +16,13 @@ import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.spring.internal.health.StoreHealth;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.store.SetupException;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
 import jakarta.annotation.PostConstruct;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +46,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jms.IllegalStateException;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import reactor.core.publisher.Flux;
@@ -181,6 +188,24 @@ class StartUpTest {
         assertThrows(RuntimeException.class, () -> Applications.start(beans, properties).close());
     String message = NestedExceptionUtils.getMostSpecificCause(failure).getMessage();
     assertTrue(message.contains(advice), message);
+  }
+
+  @Test
+  void shouldAdviseThePropertiesOfTheTestingGuide() throws Exception {
+    String guide = Files.readString(Path.of("../../docs/guide/testing.md"));
+    String[] lines =
+        guide.lines().filter(line -> line.matches("holdfast\\.[a-z.]+=.*")).toArray(String[]::new);
+    var advised = Pattern.compile("holdfast\\.[^ ,]+").matcher(SetupException.IN_TESTS).results();
+    assertEquals(List.of(lines), advised.map(each -> each.group()).toList());
+
+    try (var cached = Applications.start(Applications.Empty.class, lines);
+        var later = Applications.start(Applications.Empty.class, lines)) {
+      var first = cached.getBean(HoldfastProperties.class);
+      var second = later.getBean(HoldfastProperties.class);
+      assertNotEquals(first.leader().election(), second.leader().election());
+      assertNotEquals(first.jobs().bucket(), second.jobs().bucket());
+      assertNotEquals(first.partitions().bucket(), second.partitions().bucket());
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
@@ -57,7 +58,23 @@ final class BypassedMethods {
               + " new @Component in a context with Holdfast's auto-configuration, and inject that with @Lazy",
           method,
           name);
+    } else if (AopUtils.isJdkDynamicProxy(beans.getSingleton(name))
+        && isFallback(type, method)
+        && reported.add(method)) {
+      log.warn(
+          "{} runs unprotected as a fallback, because Resilience4j bypasses a JDK proxy. Set spring.aop.proxy-target-class=true",
+          method);
     }
+  }
+
+  /** The fallback of a method that has an annotation itself runs under that method's hold. */
+  private static boolean isFallback(Class<?> type, Method method) {
+    return AnnotatedMethods.methodsOf(type).stream()
+        .filter(failing -> !needsAdvice(failing))
+        .flatMap(failing -> MergedAnnotations.from(failing).stream())
+        .filter(each -> each.getType().getName().startsWith("io.github.resilience4j."))
+        .anyMatch(
+            each -> each.getValue("fallbackMethod").filter(method.getName()::equals).isPresent());
   }
 
   /** No instance leads while its beans are initialized or destroyed. */

@@ -1,0 +1,259 @@
+package io.holdfast.spring.protection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.Mutex;
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.spring.Applications;
+import io.holdfast.spring.CapturedLog;
+import io.holdfast.spring.CurrentToken;
+import io.holdfast.spring.DistributedLock;
+import io.holdfast.spring.LeaderOnly;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Work that runs while Spring creates or destroys the beans. */
+@Timeout(60)
+@Tag("extended")
+@SuppressWarnings("try") // Some contexts only have to start.
+class BeanLifecycleTest {
+  static class Schema implements InitializingBean, DisposableBean {
+    @Override
+    @DistributedLock("schema")
+    public void afterPropertiesSet() {}
+
+    @DistributedLock("schema")
+    public void create() {}
+
+    @DistributedLock("schema")
+    public void drop() {}
+
+    @Override
+    @DistributedLock("schema")
+    public void destroy() {}
+  }
+
+  static class Relay implements SmartLifecycle {
+    @Override
+    @DistributedLock("relay")
+    public void start() {}
+
+    @Override
+    @DistributedLock("relay")
+    public void stop() {}
+
+    @DistributedLock("relay")
+    public void close() {}
+
+    @Override
+    public boolean isRunning() {
+      return false;
+    }
+  }
+
+  static class Callbacks {
+    @Bean(initMethod = "create", destroyMethod = "drop")
+    Schema schema() {
+      return new Schema();
+    }
+
+    @Bean
+    Relay relay() {
+      return new Relay();
+    }
+
+    @Bean
+    Relay secondRelay() {
+      return new Relay();
+    }
+  }
+
+  @Test
+  void shouldWarnOnceOfEachCallbackThatBypassesTheProxy() {
+    try (var log = new CapturedLog();
+        var context = Applications.start(Callbacks.class, Applications.MEMORY)) {
+      var callbacks = List.of("afterPropertiesSet", "create", "drop", "destroy", "stop", "close");
+      callbacks.forEach(name -> assertEquals(1, log.count(name + "() runs unprotected"), name));
+      assertEquals(callbacks.size(), log.count("runs unprotected"));
+    }
+  }
+
+  static class Accounts {
+    @DistributedLock("accounts")
+    public void close() {}
+
+    @DistributedLock("accounts")
+    public void afterPropertiesSet() {}
+
+    @DistributedLock("accounts")
+    void locked(Runnable work) {
+      work.run();
+    }
+
+    @LeaderOnly
+    void seed() {}
+  }
+
+  /** Follows the remedies of the warnings. */
+  @Import(Accounts.class)
+  static class Correct {
+    @Bean
+    static Origin.OrderedProcessor processor(@Lazy Accounts needed) {
+      return new Origin.OrderedProcessor(0);
+    }
+
+    @Bean
+    InitializingBean migration(Accounts accounts) {
+      return () -> accounts.locked(CurrentToken::get);
+    }
+
+    @Bean
+    static BeanFactoryPostProcessor mocks() {
+      return beans -> beans.registerSingleton("schema", Mockito.mock(Schema.class));
+    }
+  }
+
+  @Test
+  void shouldNotWarnOfACorrectApplicationOrAMock() {
+    try (var log = new CapturedLog();
+        var context = Applications.start(Correct.class, Applications.MEMORY)) {
+      context.getBean(Accounts.class).seed();
+      assertEquals(0, log.count("runs unprotected") + log.count("is skipped"));
+    }
+  }
+
+  @Import(Accounts.class)
+  static class Seeding {
+    @Bean
+    InitializingBean seeder(Accounts accounts) {
+      return () -> {
+        accounts.seed();
+        accounts.seed();
+      };
+    }
+  }
+
+  @Test
+  void shouldWarnOnceOfALeaderOnlyCallBeforeTheElection() {
+    try (var log = new CapturedLog();
+        var context = Applications.start(Seeding.class, Applications.MEMORY)) {
+      assertEquals(1, log.count("seed() is skipped", "LeadershipEvent.Granted"));
+    }
+  }
+
+  static class Users {
+    @DistributedLock(name = "users", fenced = true)
+    @Transactional
+    void addAdministrator() {}
+  }
+
+  @Import({Database.class, Accounts.class, Users.class})
+  static class Early {
+    @Bean
+    BeanPostProcessor processor(Users users, PlatformTransactionManager manager) {
+      users.addAdministrator();
+      return new BeanPostProcessor() {};
+    }
+  }
+
+  @Test
+  void shouldFenceACallDuringTheCreationOfAPostProcessor() {
+    try (var context = Applications.start(Early.class, Applications.MEMORY)) {
+      assertEquals(List.of("users"), Database.fences(context));
+    }
+  }
+
+  @Test
+  void shouldNotLetAnEarlyManagerCommitAfterTheLockIsLost() {
+    try (var context = Applications.start(Early.class, Applications.MEMORY)) {
+      var transactions = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+      Runnable work =
+          () ->
+              transactions.executeWithoutResult(
+                  status -> {
+                    new JdbcTemplate(context.getBean(DataSource.class))
+                        .update("DELETE FROM holdfast_fence");
+                    var lost = CurrentToken.hold().lost().toCompletableFuture();
+                    context.getBean(Locks.class).close();
+                    lost.join();
+                  });
+
+      assertThrows(LockLostException.class, () -> context.getBean(Accounts.class).locked(work));
+      assertEquals(List.of("users"), Database.fences(context));
+    }
+  }
+
+  /** Tries the task's lock where a real executor would wait for the task. */
+  static class WaitingExecutor implements Executor, DisposableBean {
+    Mutex rival;
+    boolean lockWasKept;
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public void destroy() throws Exception {
+      lockWasKept = rival.tryAcquire().isEmpty();
+    }
+  }
+
+  /** Creates the executor before the initializers, as a servlet filter does. */
+  @Import(WaitingExecutor.class)
+  static class EarlyExecutor {
+    @Bean
+    BeanPostProcessor processor(WaitingExecutor needed) {
+      return new BeanPostProcessor() {};
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {WaitingExecutor.class, EarlyExecutor.class})
+  void shouldKeepAShedLockLockUntilTheExecutorHasEnded(Class<?> beans) throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start();
+        var rivals = Locks.on(node.store())) {
+      WaitingExecutor executor;
+      try (var context = Applications.start(beans, "holdfast.url=" + node.url().orElseThrow())) {
+        executor = context.getBean(WaitingExecutor.class);
+        executor.rival = rivals.mutex("billing");
+        var task =
+            new LockConfiguration(Instant.now(), "billing", Duration.ofHours(1), Duration.ZERO);
+        // The lock stays bound to the thread that has taken it.
+        var lock = new FutureTask<>(() -> context.getBean(LockProvider.class).lock(task));
+        new Thread(lock).start();
+        assertTrue(lock.get().isPresent());
+      }
+      assertTrue(executor.lockWasKept);
+      assertTrue(executor.rival.tryAcquire().isPresent());
+    }
+  }
+}

@@ -431,6 +431,22 @@ class LiveSettingsTest {
   }
 
   @Test
+  void shouldWarnThatDerivedValuesMayOutlastARollback() throws Exception {
+    long good = writer.edit().put("mail.port", 26).commit();
+    try (var log = new CapturedLog();
+        var context = start(InitializedAndRebinding.class)) {
+      writer.edit().put("audit.days", 7).put("retry.count", 3).commit();
+      Applications.await("the override", () -> context.getBean(Retry.class).getCount() == 3);
+      writer.rollBack(good);
+      Applications.await("the default", () -> context.getBean(Retry.class).getCount() == 0);
+
+      assertEquals(1, log.count("'audit.days'", "may need a restart"));
+      assertEquals(1, log.count("may need a restart"));
+      awaitRestartKeys();
+    }
+  }
+
+  @Test
   void shouldLetACleanupSeeTheOverrideThatItUndoes() throws Exception {
     long good = writer.edit().put("mail.port", 26).commit();
     try (var context = start(InitializedAndRebinding.class, "poller.on=false")) {

@@ -106,9 +106,7 @@ final class UnappliedKeys {
     try {
       check.targets().forEach(target -> restoreBeforeInitialization(target, before));
       refresh.run();
-      before.stream()
-          .filter(old -> deleted.contains(old.key))
-          .forEach(old -> defaultOf(old).ifPresent(value -> trySet(old, value)));
+      before.stream().filter(old -> deleted.contains(old.key)).forEach(this::restoreAfterRefresh);
     } finally {
       report.accept(compare(before, changed));
     }
@@ -134,6 +132,13 @@ final class UnappliedKeys {
     }
   }
 
+  private void restoreAfterRefresh(Value old) {
+    Optional<Object> value = defaultOf(old);
+    if (value.isPresent() && trySet(old, value.get()) && isInitialized(old.target)) {
+      warnOfDerivedValues(old);
+    }
+  }
+
   /** A bean that is only half restored would derive values that nobody has configured. */
   private boolean tryRestoreAll(Target target, List<Value> values) {
     var defaults = new LinkedHashMap<Value, Object>();
@@ -152,10 +157,22 @@ final class UnappliedKeys {
       overrides.put(old, override);
     }
     boolean restored = trySetAll(defaults) && tryRebind(target);
-    if (!restored) {
+    if (restored) {
+      defaults.keySet().forEach(this::warnOfDerivedValues);
+    } else {
       trySetAll(overrides);
     }
     return restored;
+  }
+
+  /** A second initialization does not have to undo the first. */
+  private void warnOfDerivedValues(Value restored) {
+    log.warn(
+        "'{}' is no longer set in bucket '{}', and bean '{}' has its default again, but values that"
+            + " the bean derived from it may need a restart",
+        restored.key,
+        bucket,
+        restored.target.bean());
   }
 
   /** Tries twice, because a setter may check its value against another property. */

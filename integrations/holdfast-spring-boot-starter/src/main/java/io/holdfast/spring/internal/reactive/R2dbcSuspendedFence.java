@@ -4,6 +4,7 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.BusyConnections;
+import io.holdfast.spring.internal.transaction.BusyConnections.Activity;
 import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
@@ -22,13 +23,11 @@ import reactor.core.publisher.Mono;
 
 /** Checks the fence of a suspended R2DBC transaction for those that rely on it. Thread-safe. */
 final class R2dbcSuspendedFence {
-  /** A query waits behind an unread result, whose reader may wait for the current transaction. */
-  private static final Duration ANSWER_WAIT = Duration.ofSeconds(1);
-
   private static final Duration IDLE_POLL = Duration.ofMillis(2);
   private static final int IDLE_POLLS = 100;
 
   private final LockSearch search = new LockSearch();
+  private final AnswerWait answerWait = new AnswerWait();
   private final GuardedTransaction transaction;
   private final Connection connection;
   private final DatabaseClient suspended;
@@ -78,18 +77,19 @@ final class R2dbcSuspendedFence {
   }
 
   private Mono<Boolean> check(Function<Location, Mono<Boolean>> ifAlive) {
-    Mono<Boolean> ifSilent =
-        Mono.just(true)
-            .doOnNext(
-                relies ->
-                    SuspendedFence.warnOfUnchecked(
-                        grant, "it is still reading a result or does not answer"));
+    if (activity() == Activity.UNKNOWN) {
+      return unchecked("its driver does not report whether a result is being read");
+    }
     return awaitIdle()
         .then(Mono.defer(this::ask))
         .map(ifAlive)
         .onErrorResume(failure -> Mono.just(isLockedDespite(failure)))
-        .defaultIfEmpty(ifSilent)
+        .defaultIfEmpty(unchecked("it is still reading a result or does not answer"))
         .flatMap(next -> next);
+  }
+
+  private Mono<Boolean> unchecked(String cause) {
+    return Mono.just(true).doOnNext(relies -> SuspendedFence.warnOfUnchecked(grant, cause));
   }
 
   /**
@@ -112,18 +112,24 @@ final class R2dbcSuspendedFence {
       }
       CompletableFuture<Location> sent = locate(suspended).toFuture();
       query = sent;
-      answer = Mono.fromFuture(sent, true).timeout(ANSWER_WAIT, Mono.empty()).cache();
+      answer = answerWait.limit(Mono.fromFuture(sent, true)).cache();
     }
     return answer;
   }
 
   private boolean mayMixResults() {
+    return activity() != Activity.IDLE;
+  }
+
+  /** Other drivers than MariaDB's count as idle, because they queue a query safely. */
+  private Activity activity() {
     Object driver = connection;
     while (driver instanceof Wrapped<?> wrapper && wrapper.unwrap() instanceof Connection inner) {
       driver = inner;
     }
     return connection.getMetadata().getClass().getName().startsWith("org.mariadb.")
-        && BusyConnections.isBusyMariaDb(driver);
+        ? BusyConnections.ofMariaDb(driver)
+        : Activity.IDLE;
   }
 
   private Mono<Boolean> isLockedDespite(Throwable failure) {

@@ -14,6 +14,13 @@ import org.springframework.util.ReflectionUtils;
  * has an API for that, so this reads their fields, and is cautious if it does not find them.
  */
 public final class BusyConnections {
+  /** Whether a connection is transferring a result. */
+  public enum Activity {
+    IDLE,
+    BUSY,
+    UNKNOWN
+  }
+
   private BusyConnections() {}
 
   /** {@code borrowed} says whether the application has the connection in use. */
@@ -57,12 +64,14 @@ public final class BusyConnections {
   }
 
   /** MariaDB's R2DBC driver can mix a query's row into an earlier result that is being read. */
-  public static boolean isBusyMariaDb(Object r2dbcConnection) {
+  public static Activity ofMariaDb(Object r2dbcConnection) {
     try {
       Object client = field(r2dbcConnection, "client");
-      return !(field(client, "exchangeQueue") instanceof Collection<?> open && open.isEmpty());
+      return field(client, "exchangeQueue") instanceof Collection<?> open && open.isEmpty()
+          ? Activity.IDLE
+          : Activity.BUSY;
     } catch (ReflectiveOperationException | RuntimeException unknown) {
-      return true;
+      return Activity.UNKNOWN;
     }
   }
 

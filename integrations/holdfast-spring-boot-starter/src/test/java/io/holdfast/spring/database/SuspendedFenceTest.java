@@ -12,6 +12,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.CurrentTransaction;
 import io.holdfast.spring.ReactiveLocks;
+import io.holdfast.spring.internal.transaction.BusyConnections;
 import io.holdfast.testkit.LogText;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
@@ -245,6 +246,11 @@ class SuspendedFenceTest {
   }
 
   @Test
+  void shouldNotTakeAnUnknownDriverForABusyOne() {
+    assertEquals(BusyConnections.Activity.UNKNOWN, BusyConnections.ofMariaDb(new Object()));
+  }
+
+  @Test
   void shouldAddNoRowToAResultThatTheSuspendedTransactionReads() {
     String rows =
         IntStream.range(0, 300)
@@ -392,6 +398,30 @@ class SuspendedFenceTest {
         .locked(name, transactions.transactional(ReactiveLocks.fence().then(inner)))
         .block();
     assertTrue(hasRow(Managers.SECOND_SQL));
+  }
+
+  @Test
+  void shouldAdviseCreatingTheTableInEveryTenantsDatabase() {
+    var blocking = newTransactions(() -> DriverManager.getConnection("jdbc:h2:mem:"));
+    var reactive =
+        Managers.bean(
+            TransactionalOperator.create(
+                new R2dbcTransactionManager(ConnectionFactories.get("r2dbc:h2:mem:///empty"))));
+
+    for (Exception failure :
+        List.<Exception>of(
+            assertThrows(
+                org.springframework.jdbc.BadSqlGrammarException.class,
+                () ->
+                    METHODS.locked(
+                        name,
+                        () -> blocking.executeWithoutResult(status -> CurrentTransaction.fence()))),
+            assertThrows(
+                org.springframework.r2dbc.BadSqlGrammarException.class,
+                Access.REACTIVE.locked(name, reactive.transactional(ReactiveLocks.fence()))
+                    ::block))) {
+      assertTrue(failure.getMessage().contains("in every tenant's database"), failure.getMessage());
+    }
   }
 
   @Test

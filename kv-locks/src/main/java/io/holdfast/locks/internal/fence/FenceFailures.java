@@ -16,6 +16,9 @@ public final class FenceFailures {
   /** A cancelled statement or a lock timeout in PostgreSQL, MySQL, H2 and SQL Server. */
   private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "70100", "HYT00", "HY008");
 
+  /** An unknown table in PostgreSQL, MySQL and H2. */
+  private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
+
   private static final String OUTDATED =
       "': this transaction reads from a snapshot that is older than the previous holder's"
           + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
@@ -44,6 +47,17 @@ public final class FenceFailures {
         + "': another open transaction has locked its row in holdfast_fence, probably that of a"
         + " paused former holder. Retry later, and have the database end idle transactions"
         + " (idle_in_transaction_session_timeout in PostgreSQL, idle_transaction_timeout in MariaDB)";
+  }
+
+  public static boolean isMissingTable(@Nullable String sqlState) {
+    return sqlState != null && NO_TABLE.contains(sqlState);
+  }
+
+  public static String missingTable(String resource) {
+    return "cannot fence '"
+        + resource
+        + "': this transaction's database has no table holdfast_fence. Create it in every"
+        + " tenant's database, and select the tenant before fence()";
   }
 
   public static String outdated(String resource) {

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.r2dbc.BadSqlGrammarException;
 import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.reactive.TransactionContext;
@@ -248,10 +249,31 @@ record R2dbcTransactionFence(
           || FenceFailures.isTimeout(cause.getSqlState(), code, MySql.is(product))) {
         return new CannotAcquireLockException(FenceFailures.timedOut(grant.name()), cause);
       }
+      if (failure instanceof BadSqlGrammarException bad
+          && FenceFailures.isMissingTable(cause.getSqlState())) {
+        return new MissingTableException(grant.name(), bad);
+      }
       if (code == FenceFailures.RECORD_CHANGED) {
         return new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), cause);
       }
     }
     return failure;
+  }
+
+  /** Keeps the type that Spring gives this failure, whose constructor takes no message. */
+  private static final class MissingTableException extends BadSqlGrammarException {
+    private static final long serialVersionUID = 1;
+
+    private final String resource;
+
+    MissingTableException(String resource, BadSqlGrammarException original) {
+      super("fencing", original.getSql(), original.getR2dbcException());
+      this.resource = resource;
+    }
+
+    @Override
+    public String getMessage() {
+      return FenceFailures.missingTable(resource);
+    }
   }
 }

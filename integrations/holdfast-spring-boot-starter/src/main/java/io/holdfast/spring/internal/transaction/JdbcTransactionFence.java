@@ -12,6 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
@@ -70,9 +71,29 @@ public final class JdbcTransactionFence {
       if (FenceFailures.isOutdated(e)) {
         throw new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), e);
       }
+      if (FenceFailures.isMissingTable(e.getSQLState())) {
+        throw new MissingTableException(grant.name(), e);
+      }
       String task = "fencing '" + grant.name() + "'";
       RuntimeException translated = new SQLExceptionSubclassTranslator().translate(task, null, e);
       throw translated == null ? new UncategorizedSQLException(task, null, e) : translated;
+    }
+  }
+
+  /** Keeps the type that Spring gives this failure, whose constructor takes no message. */
+  private static final class MissingTableException extends BadSqlGrammarException {
+    private static final long serialVersionUID = 1;
+
+    private final String resource;
+
+    MissingTableException(String resource, SQLException cause) {
+      super("fencing", "", cause);
+      this.resource = resource;
+    }
+
+    @Override
+    public String getMessage() {
+      return FenceFailures.missingTable(resource);
     }
   }
 }

@@ -27,6 +27,7 @@
     <module>kv-election</module>
     <module>kv-config</module>
     <module>kv-schedule</module>
+    <module>integrations/holdfast-client</module>
     <module>integrations/kv-shedlock</module>
     <module>kv-node</module>
     <module>integrations/kv-junit</module>
@@ -586,6 +587,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
                 <include>build/*.java</include>
+                <include>build/client/*.java</include>
                 <include>build/compiler/src/**/*.java</include>
                 <include>order-service/src/**/*.java</include>
               </includes>
@@ -880,6 +882,27 @@
         <skipTests>true</skipTests>
         <enforcer.skip>true</enforcer.skip>
       </properties>
+    </profile>
+
+    <!-- Adds source jars, from which an IDE shows the Javadoc. -->
+    <profile>
+      <id>sources</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- As in the next profile, so that both together attach one jar. -->
+                <id>release</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- Adds source and Javadoc jars and a CycloneDX SBOM to each module. See docs/contributing/releases.md. -->

@@ -18,6 +18,11 @@
     <dependencies>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>kv-core</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -28,8 +28,15 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-net</artifactId>
+      <!-- Otherwise this module, in test scope, would give the kv-net of holdfast-client Netty in production. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
-    <!-- Repeated from kv-net, because the Spring Boot starter excludes Netty there. -->
+    <!-- For the server in kv-net. The rest of Netty comes with kv-raft. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>

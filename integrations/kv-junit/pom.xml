@@ -26,6 +26,13 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-net</artifactId>
+      <!-- Otherwise this module, in test scope, would give the kv-net of holdfast-client Netty in production. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>

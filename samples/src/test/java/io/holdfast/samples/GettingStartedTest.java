@@ -78,7 +78,7 @@ class GettingStartedTest {
             .results()
             .map(found -> found.group(1))
             .toList();
-    assertTrue(ours.size() >= 6, "not understood: " + ours);
+    assertEquals(List.of("holdfast-bom", "holdfast-client", "kv-node"), ours);
     for (String artifact : ours) {
       assertTrue(bom.contains("<artifactId>" + artifact + "</artifactId>"), artifact);
     }

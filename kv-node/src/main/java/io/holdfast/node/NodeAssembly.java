@@ -158,7 +158,8 @@ final class NodeAssembly {
             member == null ? null : member.options().tls(),
             certificates.peers());
     var findings =
-        new NodeFindings(settings.name(), store.view(), node.link().orElse(null), scheduler);
+        new NodeFindings(
+            settings.name(), store.view(), node.link().orElse(null), certificates, scheduler);
     findings.start();
     var reports =
         new CredentialReports(

@@ -19,4 +19,7 @@ public record NodeFinding(String node, String kind, String text) {
 
   /** The node receives the heartbeats of the leader that the text names. Not a problem. */
   public static final String ACTIVE_LEADER = "active-leader";
+
+  /** The node's certificate has been renewed on disk, but clients get it only after a reload. */
+  public static final String RELOAD_PENDING = "reload-pending";
 }

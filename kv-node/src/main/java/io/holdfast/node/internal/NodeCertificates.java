@@ -173,7 +173,7 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   /** Looks for a renewal of the certificate for clients, without installing it. Blocks on I/O. */
-  void poll() {
+  private void poll() {
     List<CertificateExpiry> chain;
     try {
       chain = CertificateExpiry.read(current().options().certificate(), null);
@@ -190,6 +190,7 @@ public final class NodeCertificates implements AutoCloseable {
     seen = chain;
     if (awaitsReload() && !renewed.equals(before)) {
       log.warn("TLS: the certificate in {} {}", chain.get(0).file(), RELOAD);
+      warn(now);
     }
   }
 

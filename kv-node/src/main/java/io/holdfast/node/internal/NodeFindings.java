@@ -23,6 +23,7 @@ public final class NodeFindings {
   private final String name;
   private final StoreView store;
   private final @Nullable ClusterLink link;
+  private final NodeCertificates certificates;
   private final Scheduler scheduler;
 
   /** Used only by the periodic check. */
@@ -30,10 +31,15 @@ public final class NodeFindings {
 
   /** {@code link} is null for a standalone server. */
   public NodeFindings(
-      String name, StoreView store, @Nullable ClusterLink link, Scheduler scheduler) {
+      String name,
+      StoreView store,
+      @Nullable ClusterLink link,
+      NodeCertificates certificates,
+      Scheduler scheduler) {
     this.name = name;
     this.store = store;
     this.link = link;
+    this.certificates = certificates;
     this.scheduler = scheduler;
   }
 
@@ -54,6 +60,13 @@ public final class NodeFindings {
       found.add(new NodeFinding(name, NodeFinding.ACTIVE_LEADER, leader));
     }
     timeAhead().ifPresent(text -> found.add(new NodeFinding(name, NodeFinding.TIME_AHEAD, text)));
+    if (certificates.awaitsReload()) {
+      found.add(
+          new NodeFinding(
+              name,
+              NodeFinding.RELOAD_PENDING,
+              "The certificate of " + name + " " + NodeCertificates.RELOAD));
+    }
     return found;
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster.init;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.LogText;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -91,6 +93,27 @@ class CredentialRepairsTest {
       assertContains("no problems\n", cluster.admin(0, node, "status"));
       cluster.write("ca.pem", expired);
       assertContains("no problems\n", cluster.admin(0, node, "status"));
+    }
+  }
+
+  @Test
+  void shouldNameTheMissingReloadOfARenewedCertificate(@TempDir Path other) throws Exception {
+    var due = GeneratedCluster.write(directory, 1, Duration.ofDays(825 - 29));
+    var early = GeneratedCluster.write(other, 1, Duration.ofDays(100));
+    try (var log = new LogText();
+        var expiring = due.standalone().start();
+        var node = early.standalone().start()) {
+      due.run(0, "cluster renew --dir DIR");
+      early.run(0, "cluster renew --dir DIR");
+
+      Eventually.until(LONG, "both renewals", () -> log.lines("node.pem has been renewed") == 2);
+      Eventually.until(LONG, "the expiry warning", () -> log.lines("Z: it has been renewed") == 1);
+      String note = "note: The certificate of standalone has been renewed";
+      assertContains(note, due.admin(1, expiring, "status"));
+      assertContains(note, early.admin(0, node, "status"));
+
+      early.reload(node, "n1");
+      assertFalse(early.admin(0, node, "status").contains(note));
     }
   }
 

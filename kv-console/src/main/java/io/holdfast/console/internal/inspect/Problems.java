@@ -79,7 +79,8 @@ public final class Problems {
     for (NodeFinding finding : findings) {
       if (finding.kind().equals(NodeFinding.OTHER_CLUSTER)) {
         add(ClusterProblems.ofOtherCluster(finding));
-      } else if (finding.kind().equals(NodeFinding.TIME_AHEAD)) {
+      } else if (finding.kind().equals(NodeFinding.TIME_AHEAD)
+          || finding.kind().equals(NodeFinding.RELOAD_PENDING)) {
         notes.add(finding.text());
       }
     }
@@ -188,7 +189,7 @@ public final class Problems {
     return counts.values().stream().mapToInt(Integer::intValue).sum() - listed.size();
   }
 
-  /** Returns what an operator should know, but cannot repair. */
+  /** Returns what an operator should know, although it counts as no problem. */
   public List<String> notes() {
     return List.copyOf(notes);
   }

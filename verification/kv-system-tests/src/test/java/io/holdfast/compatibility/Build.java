@@ -75,6 +75,11 @@ final class Build {
     return !COMMITS.subList(0, 4).contains(name);
   }
 
+  /** The compaction command came with 0.8.0. */
+  boolean hasCompaction() {
+    return !COMMITS.subList(0, 7).contains(name);
+  }
+
   /** Returns the jars whose public types are API. */
   List<Path> libraries() {
     List<String> modules = List.of(property("holdfast.libraries").split(" "));

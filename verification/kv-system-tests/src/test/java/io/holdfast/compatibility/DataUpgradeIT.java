@@ -21,6 +21,8 @@ import io.holdfast.raft.internal.history.HistoryGuard;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.HistoryFile;
+import io.holdfast.raft.storage.StorageScope;
+import io.holdfast.raft.storage.internal.NodeListFile;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +75,13 @@ class DataUpgradeIT {
         store
             .createBucket(BucketConfig.of("expiring"))
             .put("key", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2)));
+        if (release.hasCompaction()) {
+          Bucket compacted = store.createBucket(BucketConfig.of("compacted"));
+          compacted.put("key", "value");
+          compacted.delete("key");
+          Eventually.until(
+              Client.TIMEOUT, "the compaction", () -> compacted.compact(Duration.ZERO) == 1);
+        }
       }
       servers.kill();
       if (nodes > 1 && !release.isFirstRelease()) {
@@ -106,6 +116,9 @@ class DataUpgradeIT {
         }
         if (release.isFourthReleaseOrLater()) {
           FourthReleaseData.assertPartitionsPassOn(store, IN_SNAPSHOT);
+        }
+        if (release.hasCompaction()) {
+          assertEquals(List.of(), store.bucket("compacted").history("key").items());
         }
         assertLocksLastUntilTheirLeaseEnds(store);
         Bucket expiring = store.bucket("expiring");
@@ -167,6 +180,22 @@ class DataUpgradeIT {
             "the term history of n" + node + " accepts another term for a committed entry");
       }
     }
+  }
+
+  /**
+   * A node writes this file only after its list has changed, and ignores one that it cannot read.
+   */
+  @Test
+  void shouldReadTheNodeListFileOfTheLatestRelease() throws Exception {
+    try (var release = Build.LATEST.loaderWithOptionalLibraries()) {
+      Class<?> scope = release.loadClass(StorageScope.class.getName());
+      Class<?> list = release.loadClass(NodeListFile.class.getName());
+      Object file =
+          list.getConstructor(Path.class, scope)
+              .newInstance(directory, scope.getMethod("standalone").invoke(null));
+      list.getMethod("store", String.class).invoke(file, "digest");
+    }
+    assertTrue(new NodeListFile(directory, StorageScope.standalone()).holds("digest"));
   }
 
   /** A node also starts without this file, so check that damage to it is noticed. */

@@ -27,7 +27,7 @@ final class R2dbcSuspendedFence {
   private static final int IDLE_POLLS = 100;
 
   private final LockSearch search = new LockSearch();
-  private final AnswerWait answerWait = new AnswerWait();
+  private final AnswerWait answerWait = new AnswerWait(System::nanoTime);
   private final GuardedTransaction transaction;
   private final Connection connection;
   private final DatabaseClient suspended;

@@ -72,7 +72,7 @@ class RunbookIT {
   void chooseAddresses() throws IOException {
     OwnAddress own = OwnAddress.choose();
     host = own.host();
-    ports = own.free(6);
+    ports = own.free(7);
     register(NODES);
   }
 
@@ -123,6 +123,8 @@ class RunbookIT {
             peers,
             "$DATA",
             data(node).toString(),
+            "$COPY",
+            data(node).toString(),
             "holdfast.backup",
             folder.resolve("backup").toString());
     return new DocumentedCommands.Shown(PAGE, line.replaceAll("\\s+#.*", ""))
@@ -142,14 +144,17 @@ class RunbookIT {
   private void start(int node) throws IOException {
     List<String> words = documented("server --data", node);
     words.addAll(List.of("--host", host));
-    var names = List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts"));
     servers.put(
         node,
         ServerProcess.startUnder(
-            names,
+            withHostsFile(),
             data(node),
             ports.get(2 + node).getPort(),
             words.stream().skip(3).toArray(String[]::new)));
+  }
+
+  private List<String> withHostsFile() {
+    return List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts"));
   }
 
   private void startAll() throws Exception {
@@ -249,6 +254,42 @@ class RunbookIT {
     run("cluster status", 1, "--url", url(1));
     assertEquals("blue", colour(3).value().utf8());
     assertTrue(colour(1).token().isAfter(before.token()));
+  }
+
+  @Test
+  void shouldKeepAStagingCopyApartAndReportTheOldMachineOfAMovedNode() throws Exception {
+    startAll();
+    try (var store = connect(1)) {
+      store.createBucket(BucketConfig.of("B")).put("colour", "blue");
+    }
+    assertEquals("blue", colour(3).value().utf8());
+    servers.get(3).close();
+    for (int copy : List.of(4, 5)) {
+      assertEquals(
+          0,
+          new ProcessBuilder("cp", "-a", data(3).toString(), data(copy).toString())
+              .start()
+              .waitFor());
+    }
+
+    run("recover --data \"$COPY\"", 4);
+    String[] options =
+        documented("server --data \"$COPY\"", 4).stream().skip(3).toArray(String[]::new);
+    servers.put(4, ServerProcess.startUnder(List.of(), data(4), 0, options));
+    try (var staging = RemoteStore.connect(RemoteOptions.to(servers.get(4).url()).build())) {
+      assertEquals("blue", staging.bucket("B").get("colour").orElseThrow().value().utf8());
+      staging.bucket("B").put("colour", "staging");
+    }
+    assertEquals("blue", colour(1).value().utf8());
+
+    String moved = host + ":" + ports.get(6).getPort();
+    servers.put(
+        5,
+        ServerProcess.startUnder(
+            withHostsFile(), data(5), 0, "--node", "n3", "--cluster", "n3=" + moved));
+    awaitLog(5, "member list is now version 2");
+    start(3);
+    awaitLog(3, "pod3.test:" + ports.get(2).getPort() + ", to " + moved);
   }
 
   private int exitStatus(int node) throws Exception {

@@ -1,5 +1,7 @@
 package io.holdfast.cli.drill;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.holdfast.cli.ServerProcess;
 import io.holdfast.testkit.OwnAddress;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,24 @@ final class DrillNode {
 
   void changeAddress() throws IOException {
     peerAddress = freeAddress();
+  }
+
+  /** Returns a node with a snapshot of this running node's directory, and addresses of its own. */
+  DrillNode copy(Path folder) throws IOException, InterruptedException {
+    var copy = new DrillNode(name, folder);
+    String script = "kill -STOP $0; cp -a \"$1\" \"$2\"; code=$?; kill -CONT $0; exit $code";
+    String pid = Long.toString(Objects.requireNonNull(process).pid());
+    assertEquals(
+        0,
+        new ProcessBuilder("sh", "-c", script, pid, data.toString(), copy.data.toString())
+            .start()
+            .waitFor());
+    copy.listing(List.of(copy));
+    return copy;
+  }
+
+  boolean hasReportedATwin() throws IOException {
+    return Files.readString(log).contains("Two processes run as node");
   }
 
   void listing(List<DrillNode> nodes) {

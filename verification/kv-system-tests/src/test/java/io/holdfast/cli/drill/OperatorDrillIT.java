@@ -1,5 +1,13 @@
 package io.holdfast.cli.drill;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +44,7 @@ class OperatorDrillIT {
   /** Few, because a restore erases the differences between the nodes' command lines. */
   private static final int PER_CLUSTER = 7;
 
+  private static final Duration LONG = Duration.ofSeconds(60);
   private static final String REBUILD = " --yes --lock-delay " + DrillLoad.TTL.toSeconds() + "s";
 
   private enum Procedure {
@@ -45,6 +55,8 @@ class OperatorDrillIT {
     HEAL(3, 5),
     START_EMPTY_WITHOUT_HEAL(3, 5),
     RESTORE_IN_PLACE_OF_HEAL(3, 5),
+    START_COPY(3, 5),
+    LIST_TWO_STORES(1, 5),
     RESTORE(1, 5),
     RECOVER(1, 5);
 
@@ -102,6 +114,9 @@ class OperatorDrillIT {
         }
         operator.settle();
         load.verify();
+        for (DrillNode each : nodes) {
+          assertFalse(each.hasReportedATwin(), each.name);
+        }
         System.out.println("drill:   passed, with " + load);
       }
     }
@@ -145,6 +160,8 @@ class OperatorDrillIT {
       }
       case START_EMPTY_WITHOUT_HEAL -> node.lose();
       case RESTORE_IN_PLACE_OF_HEAL -> restoreBesideTheOthers(node);
+      case START_COPY -> startCopy(node);
+      case LIST_TWO_STORES -> listTwoStores(node);
       case RESTORE -> {
         Path backup = backUp();
         loseAllBut(nodes.get(0), load);
@@ -152,12 +169,54 @@ class OperatorDrillIT {
       }
       case RECOVER -> {
         loseAllBut(node, load);
-        Path previous = node.data.resolve("before-recovery");
-        if (Files.exists(previous)) {
-          Files.move(previous, Files.createTempDirectory(folder, "old").resolve("data"));
-        }
-        operator.run("recover --data " + node.data + REBUILD, "has already been recovered");
+        recover(node);
       }
+    }
+  }
+
+  private void recover(DrillNode node) throws Exception {
+    Path previous = node.data.resolve("before-recovery");
+    if (Files.exists(previous)) {
+      Files.move(previous, Files.createTempDirectory(folder, "old").resolve("data"));
+    }
+    operator.run("recover --data " + node.data + REBUILD, "has already been recovered");
+  }
+
+  private void startCopy(DrillNode node) throws Exception {
+    DrillNode copy = node.copy(Files.createTempDirectory(folder, "copy"));
+    try {
+      copy.start();
+      Eventually.until(LONG, "the refusal", () -> !copy.isRunning());
+      String refusal = copy.refusal().orElseThrow();
+      assertTrue(refusal.contains("is running at " + node.peerAddress()), refusal);
+    } finally {
+      copy.kill();
+    }
+  }
+
+  /** Makes a staging copy, whose address a client and the operator list beside production's. */
+  private void listTwoStores(DrillNode node) throws Exception {
+    DrillNode staging = node.copy(Files.createTempDirectory(folder, "staging"));
+    recover(staging);
+    var options = RemoteOptions.to(node.url(), staging.url()).ignoreLeader().build();
+    try (var store = RemoteStore.connect(options)) {
+      var onlyInProduction = BucketConfig.of("after-copy-" + UUID.randomUUID());
+      Bucket bucket =
+          Eventually.once(
+              LONG, HoldfastException.class, () -> store.openOrCreateBucket(onlyInProduction));
+      staging.start();
+      Eventually.until(LONG, "the staging server", staging::isListening);
+      for (String command : List.of("status", "cluster status --check")) {
+        String report = staging.url() + " serves";
+        var result = operator.run(command + operator.urls() + "," + staging.url(), report);
+        assertTrue(result.code() != 0 && result.text().contains(report), result::text);
+      }
+      if (nodes.size() >= 3) {
+        node.kill();
+        Eventually.once(LONG, HoldfastException.class, () -> bucket.put("key", "production"));
+      }
+    } finally {
+      staging.kill();
     }
   }
 
@@ -171,14 +230,14 @@ class OperatorDrillIT {
     nodes.add(node);
   }
 
-  /** No other node is killed before the refusal, because a minority refuses nothing. */
+  /** No other node is killed before the refusal, because only a running node can object. */
   private void restoreBesideTheOthers(DrillNode node) throws Exception {
     restore(backUp(), node);
     if (!node.listsOnlyItself()) {
       node.listing(nodes);
     }
     node.start();
-    Eventually.until(Duration.ofSeconds(60), "the refusal", () -> !node.isRunning());
+    Eventually.until(LONG, "the refusal", () -> !node.isRunning());
     operator.settle();
   }
 

@@ -125,13 +125,8 @@ in_c_locale() {
   command -v locale >/dev/null && [ -n "$(locale charmap 2>&1 >/dev/null)" ]
 }
 
-# Succeeds if the user's JVM options match the regular expression $1.
-has_java_option() {
-  [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" =~ $1 ]]
-}
-
 launch() {
-  local options=(-Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage initial max_heap=''
+  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage initial max_heap=''
   local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
   # The JVM refuses two collectors, so the user's choice replaces ours.
   for extra in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
@@ -140,15 +135,9 @@ launch() {
   done
   size_heap
   [ "${1:-}" != kv ] || select_client
-  local own_archive=
-  # The JVM refuses these options beside an AOT cache.
-  if ! has_java_option '-XX:AOT(Cache|Mode|Configuration)'; then
-    options+=(-Xshare:auto)
-    if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
-      options+=("-XX:SharedArchiveFile=$archive")
-    elif [ -s "$archive" ]; then
-      own_archive="-XX:SharedArchiveFile=$archive" # Child processes receive the other options as words.
-    fi
+  # Child processes receive these options as words, so the path must not contain spaces.
+  if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
+    options+=("-XX:SharedArchiveFile=$archive")
   fi
   if [ "$java_major" -ge 24 ]; then
     options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
@@ -186,5 +175,5 @@ launch() {
     options+=("-Dholdfast.replaced=LC_ALL${LC_ALL+=$LC_ALL}") # 'lock' and 'elect' restore it for their command.
     { export LC_ALL=C.UTF-8; } 2>/dev/null
   fi
-  exec "$java" ${own_archive:+"$own_archive"} "${options[@]}" -cp "$class_path" io.holdfast.cli.Holdfast "$@"
+  exec "$java" "${options[@]}" -cp "$class_path" io.holdfast.cli.Holdfast "$@"
 }

@@ -124,18 +124,6 @@ class LauncherIT {
   }
 
   @Test
-  void shouldPassNoClassArchiveOptionsBesideAnAotCache() throws Exception {
-    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
-    assertEquals(0, launch().waitFor());
-    awaitArchive();
-    Files.delete(notes);
-    assertEquals(
-        0, launch(Map.of("HOLDFAST_JAVA_OPTS", "-XX:AOTCache=server.aot"), "server").waitFor());
-    String options = Files.readString(notes);
-    assertFalse(options.contains("-Xshare") || options.contains("SharedArchiveFile"), options);
-  }
-
-  @Test
   void shouldPreferTheUsersGarbageCollector() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     assertEquals(0, launch().waitFor());

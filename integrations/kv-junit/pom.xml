@@ -38,6 +38,11 @@
       <groupId>io.holdfast</groupId>
       <artifactId>kv-node</artifactId>
     </dependency>
+    <!-- Keeps all of Netty at one depth, so that Maven does not mix it with another library's version. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>kv-raft</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-locks</artifactId>

@@ -1,8 +1,11 @@
 package io.holdfast.spring.internal;
 
+import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -15,9 +18,14 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableListableBeanFactory> {
   private static final String PROVIDER = "holdfastLockProvider";
 
+  /** An application may give its own provider the same name. */
+  private static final String CONFIGURATION =
+      IntegrationsConfiguration.class.getName() + "$ShedLock";
+
   @Override
   public void initialize(ConfigurableListableBeanFactory beans) {
-    if (!beans.containsLocalBean(PROVIDER)) {
+    if (!beans.containsBeanDefinition(PROVIDER)
+        || !CONFIGURATION.equals(beans.getBeanDefinition(PROVIDER).getFactoryBeanName())) {
       return;
     }
     beans.getBean(PROVIDER);
@@ -25,11 +33,14 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
     addWithDependencies(PROVIDER, needed, beans);
     // Spring destroys dependent beans in the order of their registration.
     beans.registerDependentBean(PROVIDER, "holdfastLockDrain");
-    for (String name : beans.getBeanNamesForType(Executor.class, false, false)) {
-      if (beans.containsSingleton(name) && !needed.contains(name)) {
-        beans.registerDependentBean(PROVIDER, name);
-      }
-    }
+    var executors = List.of(beans.getBeanNamesForType(Executor.class, false, false));
+    // Younger beans still end before an executor, because they may have to stop their tasks.
+    var youngestFirst = new ArrayDeque<String>();
+    Stream.of(beans.getSingletonNames())
+        .filter(name -> !needed.contains(name))
+        .dropWhile(name -> !executors.contains(name))
+        .forEach(youngestFirst::push);
+    youngestFirst.forEach(name -> beans.registerDependentBean(PROVIDER, name));
   }
 
   private static void addWithDependencies(

@@ -58,6 +58,11 @@ final class BypassedMethods {
               + " new @Component in a context with Holdfast's auto-configuration, and inject that with @Lazy",
           method,
           name);
+    } else if (wasAbandoned(name) && reported.add(method)) {
+      log.warn(
+          "{} may run unprotected, because Spring has abandoned the creation of bean '{}' in a cycle. Break the cycle with @Lazy",
+          method,
+          name);
     } else if (AopUtils.isJdkDynamicProxy(beans.getSingleton(name))
         && isFallback(type, method)
         && reported.add(method)) {
@@ -75,6 +80,15 @@ final class BypassedMethods {
         .filter(each -> each.getType().getName().startsWith("io.github.resilience4j."))
         .anyMatch(
             each -> each.getValue("fallbackMethod").filter(method.getName()::equals).isPresent());
+  }
+
+  /** Spring creates such a bean again at its first use, but without the advisors. */
+  private boolean wasAbandoned(String name) {
+    if (beans.containsSingleton(name) || !beans.containsBeanDefinition(name)) {
+      return false;
+    }
+    var definition = beans.getMergedBeanDefinition(name);
+    return definition.isSingleton() && !definition.isLazyInit();
   }
 
   /** No instance leads while its beans are initialized or destroyed. */

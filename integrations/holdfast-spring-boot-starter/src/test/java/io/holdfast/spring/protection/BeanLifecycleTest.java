@@ -13,10 +13,14 @@ import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.CurrentToken;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -209,6 +213,86 @@ class BeanLifecycleTest {
       assertThrows(LockLostException.class, () -> context.getBean(Accounts.class).locked(work));
       assertEquals(List.of("users"), Database.fences(context));
     }
+  }
+
+  static class Metered extends Early {
+    /** Configures the registry, as Spring Boot does. */
+    @Bean
+    static BeanPostProcessor binder() {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+          if (bean instanceof SimpleMeterRegistry meters) {
+            meters.counter("bound").increment();
+          }
+          return bean;
+        }
+      };
+    }
+
+    @Bean
+    SimpleMeterRegistry meters() {
+      return new SimpleMeterRegistry();
+    }
+  }
+
+  @Test
+  void shouldNotCreateTheMeterRegistryForAnEarlyCall() {
+    try (var context = Applications.start(Metered.class, Applications.MEMORY)) {
+      String meters = context.getBean(SimpleMeterRegistry.class).getMetersAsString();
+      assertTrue(meters.contains("bound(") && meters.contains("holdfast."), meters);
+    }
+  }
+
+  @Import(Accounts.class)
+  static class OwnProvider {
+    boolean flushed;
+
+    @Bean
+    DisposableBean journal(Accounts accounts) {
+      return () -> accounts.locked(() -> flushed = true);
+    }
+
+    @Bean
+    LockProvider holdfastLockProvider(DisposableBean journal) {
+      return task -> Optional.empty();
+    }
+  }
+
+  @Test
+  void shouldNotReorderAnOwnProviderWithTheStartersName() {
+    var context = Applications.start(OwnProvider.class, Applications.MEMORY);
+    var application = context.getBean(OwnProvider.class);
+    context.close();
+    assertTrue(application.flushed);
+  }
+
+  static class EarlyConsumer {
+    boolean stoppedBeforeThePool;
+    private final ExecutorService pool = Executors.newSingleThreadExecutor();
+
+    @Bean
+    ExecutorService pool() {
+      return pool;
+    }
+
+    @Bean
+    DisposableBean consumer() {
+      return () -> stoppedBeforeThePool = !pool.isShutdown();
+    }
+
+    @Bean
+    BeanPostProcessor processor(ExecutorService pool, DisposableBean consumer) {
+      return new BeanPostProcessor() {};
+    }
+  }
+
+  @Test
+  void shouldDestroyAYoungerBeanBeforeAnEarlyExecutor() {
+    var context = Applications.start(EarlyConsumer.class, Applications.MEMORY);
+    var application = context.getBean(EarlyConsumer.class);
+    context.close();
+    assertTrue(application.stoppedBeforeThePool);
   }
 
   /** Tries the task's lock where a real executor would wait for the task. */

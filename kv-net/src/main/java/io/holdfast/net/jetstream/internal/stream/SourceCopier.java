@@ -106,6 +106,11 @@ final class SourceCopier {
     ConsumerFeed.Slice slice = open == null ? null : open.read(batchSize, MAX_BYTES);
     if (open == null || slice == null) {
       close();
+      // One step can cover both the removal of the source and the creation of its successor.
+      BucketView successor = store.view().bucket(source.bucket());
+      if (successor != null && origin != null && !successor.id().equals(origin.id())) {
+        wake();
+      }
       return;
     }
     var operations = new ArrayList<Command.Import.Item>();

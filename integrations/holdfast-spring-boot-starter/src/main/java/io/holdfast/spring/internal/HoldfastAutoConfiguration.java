@@ -62,6 +62,11 @@ public class HoldfastAutoConfiguration {
   }
 
   @Bean
+  ApplicationMeters holdfastMeters(ConfigurableListableBeanFactory beans) {
+    return new ApplicationMeters(beans);
+  }
+
+  @Bean
   Defaults holdfastDefaults(
       HoldfastProperties properties,
       ApplicationMeters meters,

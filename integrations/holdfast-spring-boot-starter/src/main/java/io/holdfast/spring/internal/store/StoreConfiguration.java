@@ -3,7 +3,6 @@ package io.holdfast.spring.internal.store;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.net.remote.RemoteStore;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -27,11 +26,6 @@ public class StoreConfiguration {
       throw SetupException.twoStores("holdfast.embedded.shared");
     }
     return SHARED.obtain();
-  }
-
-  @Bean
-  ApplicationMeters holdfastMeters(ConfigurableBeanFactory beans) {
-    return new ApplicationMeters(beans);
   }
 
   @Bean

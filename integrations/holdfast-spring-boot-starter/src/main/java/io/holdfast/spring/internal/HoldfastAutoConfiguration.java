@@ -44,6 +44,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
+  ApplicationMeters.class,
   StoreConfiguration.class,
   MethodConfiguration.class,
   HealthConfiguration.class,
@@ -59,11 +60,6 @@ public class HoldfastAutoConfiguration {
     public void close() {
       scheduler.close();
     }
-  }
-
-  @Bean
-  ApplicationMeters holdfastMeters(ConfigurableListableBeanFactory beans) {
-    return new ApplicationMeters(beans);
   }
 
   @Bean

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
@@ -241,6 +243,21 @@ class BeanLifecycleTest {
     try (var context = Applications.start(Metered.class, Applications.MEMORY)) {
       String meters = context.getBean(SimpleMeterRegistry.class).getMetersAsString();
       assertTrue(meters.contains("bound(") && meters.contains("holdfast."), meters);
+    }
+  }
+
+  static class OwnStore {
+    @Bean
+    KeyValueStore store() {
+      return InMemoryStore.open();
+    }
+  }
+
+  @Test
+  void shouldStartWithTheApplicationsOwnStore() throws Exception {
+    try (var context = Applications.start(OwnStore.class);
+        var held = context.getBean(Locks.class).mutex("orders").acquire(Duration.ofSeconds(20))) {
+      assertTrue(held.held());
     }
   }
 

@@ -17,7 +17,7 @@ public final class ApplicationMeters implements BeanFactoryInitializer<ListableB
   private final ConfigurableBeanFactory beans;
   private @Nullable CompositeMeterRegistry early;
 
-  public ApplicationMeters(ConfigurableBeanFactory beans) {
+  ApplicationMeters(ConfigurableBeanFactory beans) {
     this.beans = beans;
   }
 

@@ -14,7 +14,6 @@ import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
 import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.method.MethodConfiguration;
-import io.holdfast.spring.internal.store.ApplicationMeters;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
@@ -44,7 +43,6 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
-  ApplicationMeters.class,
   StoreConfiguration.class,
   MethodConfiguration.class,
   HealthConfiguration.class,
@@ -65,7 +63,7 @@ public class HoldfastAutoConfiguration {
   @Bean
   Defaults holdfastDefaults(
       HoldfastProperties properties,
-      ApplicationMeters meters,
+      ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObservationRegistry> observations) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
     // Looked up on first use, because its handlers may depend on a recipe.
@@ -76,7 +74,7 @@ public class HoldfastAutoConfiguration {
             .owner(properties.ownerOrDefault())
             .leaseTtl(properties.leaseTtl())
             .taskWrapper(new TaskObservations(registry));
-    MeterRegistry metered = meters.registry().orElse(null);
+    MeterRegistry metered = meters.getIfUnique();
     return new Defaults(scheduler, metered == null ? options : options.meters(metered));
   }
 

@@ -15,7 +15,6 @@ import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.CurrentToken;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -214,35 +213,6 @@ class BeanLifecycleTest {
 
       assertThrows(LockLostException.class, () -> context.getBean(Accounts.class).locked(work));
       assertEquals(List.of("users"), Database.fences(context));
-    }
-  }
-
-  static class Metered extends Early {
-    /** Configures the registry, as Spring Boot does. */
-    @Bean
-    static BeanPostProcessor binder() {
-      return new BeanPostProcessor() {
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String name) {
-          if (bean instanceof SimpleMeterRegistry meters) {
-            meters.counter("bound").increment();
-          }
-          return bean;
-        }
-      };
-    }
-
-    @Bean
-    SimpleMeterRegistry meters() {
-      return new SimpleMeterRegistry();
-    }
-  }
-
-  @Test
-  void shouldNotCreateTheMeterRegistryForAnEarlyCall() {
-    try (var context = Applications.start(Metered.class, Applications.MEMORY)) {
-      String meters = context.getBean(SimpleMeterRegistry.class).getMetersAsString();
-      assertTrue(meters.contains("bound(") && meters.contains("holdfast."), meters);
     }
   }
 

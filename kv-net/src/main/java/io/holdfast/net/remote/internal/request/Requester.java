@@ -73,6 +73,8 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Map<String, PendingCall> lastWrites = new ConcurrentHashMap<>();
 
   private final AtomicInteger reconnects = new AtomicInteger();
+  private final AtomicInteger denials = new AtomicInteger();
+  private volatile String lastDenied = "";
   private final WriteOrder order;
   private final Share ordinary;
 
@@ -293,8 +295,13 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private void start(PendingCall pending) {
     int before = reconnects.get();
+    int deniedBefore = denials.get();
     pending.start();
     pendingCalls.add(pending);
+    if (denials.get() != deniedBefore) {
+      // The server may have denied this call before it was registered.
+      failCallsTo(lastDenied);
+    }
     if (reconnects.get() != before) {
       // The call was not registered yet when the others were repeated.
       pending.retryAfterReconnect();
@@ -400,6 +407,12 @@ public final class Requester implements CallSender, Transport.Listener {
       return;
     }
     String subject = text.substring(from + 1, to);
+    lastDenied = subject;
+    denials.incrementAndGet();
+    failCallsTo(subject);
+  }
+
+  private void failCallsTo(String subject) {
     callbacks.execute(
         () -> {
           for (PendingCall pending : pendingCalls) {

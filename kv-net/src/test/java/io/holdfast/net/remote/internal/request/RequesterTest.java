@@ -167,6 +167,20 @@ class RequesterTest {
   }
 
   @Test
+  void shouldFailAReadThatIsDeniedWhileItIsSent() {
+    Call.Attempt denied =
+        left -> {
+          requester.serverError("Permissions Violation for Publish to \"$HOLDFAST.API.GET.b\"");
+          scheduler.advance(Duration.ZERO);
+          return new Transport.Outgoing("$HOLDFAST.API.GET.b", Bytes.EMPTY);
+        };
+    var outcome = requester.send(new Call("read it", Lane.NORMAL, Effect.READ, denied));
+    scheduler.advance(Duration.ZERO);
+
+    failure(UnauthorisedException.class, outcome.toCompletableFuture());
+  }
+
+  @Test
   void shouldTimeOutManyCallsOnTime() {
     var first = make(Effect.ONCE);
     scheduler.advance(Duration.ofSeconds(3));

@@ -18,6 +18,7 @@ final class LiveChanges {
   private final String bucket;
   private final LogLevels logLevels;
   private final UnappliedKeys unapplied;
+  private final DefaultRestorer restorer;
   private final ApplicationContext context;
   private final Set<String> unknownLevels = new TreeSet<>();
   private Map<String, String> levelsBefore = Map.of();
@@ -30,6 +31,7 @@ final class LiveChanges {
     this.bucket = bucket;
     this.logLevels = logLevels;
     this.unapplied = new UnappliedKeys(bucket, check, context.getBeanFactory());
+    this.restorer = new DefaultRestorer(bucket, check, context.getBeanFactory(), unapplied);
     this.context = context;
   }
 
@@ -55,8 +57,14 @@ final class LiveChanges {
             bucket);
       }
     }
-    Runnable refresh = () -> context.publishEvent(new ConfigChangedEvent(bucket, changed));
-    unapplied.around(changed, deleted, refresh, ofBeans -> needRestart.accept(withLevels(ofBeans)));
+    List<UnappliedKeys.Value> before = unapplied.currentValues(changed);
+    try {
+      restorer.beforeRefresh(before);
+      context.publishEvent(new ConfigChangedEvent(bucket, changed));
+      restorer.afterRefresh(before, deleted);
+    } finally {
+      needRestart.accept(withLevels(unapplied.find(before, changed)));
+    }
   }
 
   private List<String> withLevels(List<String> ofBeans) {

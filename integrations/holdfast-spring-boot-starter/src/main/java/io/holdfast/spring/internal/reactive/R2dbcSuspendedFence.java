@@ -1,13 +1,13 @@
 package io.holdfast.spring.internal.reactive;
 
 import io.holdfast.spring.internal.hold.Grant;
-import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.BusyConnections;
 import io.holdfast.spring.internal.transaction.BusyConnections.Activity;
 import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
+import io.holdfast.spring.internal.transaction.SuspendedFence.Protection;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
@@ -28,7 +28,7 @@ final class R2dbcSuspendedFence {
 
   private final LockSearch search = new LockSearch();
   private final AnswerWait answerWait = new AnswerWait(System::nanoTime);
-  private final GuardedTransaction transaction;
+  private final SuspendedFence rule;
   private final Connection connection;
   private final DatabaseClient suspended;
   private final DatabaseClient current;
@@ -43,7 +43,7 @@ final class R2dbcSuspendedFence {
 
   R2dbcSuspendedFence(TakenFence fence, ConnectionFactory database, Grant grant) {
     this.connection = ((ConnectionHolder) fence.connection).getConnection();
-    this.transaction = fence.transaction;
+    this.rule = new SuspendedFence(fence.transaction, search, grant);
     this.suspended =
         DatabaseClient.create(
             new SingleConnectionFactory(connection, database.getMetadata(), true));
@@ -52,44 +52,45 @@ final class R2dbcSuspendedFence {
     this.grant = grant;
   }
 
-  /**
-   * Emits whether the fence protects the pipeline's transaction, whose commit then checks again.
-   */
+  /** Emits whether the pipeline's transaction relies on the fence, and so needs none of its own. */
   Mono<Boolean> tryRelyOn() {
     return check(there -> locate(current).flatMap(here -> compare(there, here)))
         .delayUntil(
-            protects ->
-                protects && !search.wasHidden()
+            protection ->
+                rule.needsCommitCheck(protection)
                     ? ContextTransactions.register(new CommitCheck(this))
                     : Mono.empty())
-        .doOnNext(protects -> grant.check());
+        .doOnNext(protection -> grant.check())
+        .map(Protection::isReliedOn);
   }
 
-  private Mono<Boolean> compare(Location there, Location here) {
-    search.reset();
+  private Mono<Protection> compare(Location there, Location here) {
+    rule.forgetSearch();
     if (R2dbcTransactionFence.hasLeftTransaction(connection)) {
-      return Mono.just(false);
+      return Mono.just(Protection.NONE);
     }
     // A deadlock, DDL or a rollback to a savepoint may have released the fence.
     return there.equals(here)
-        ? new R2dbcTransactionFence(suspended, product, grant, false).repeat().thenReturn(true)
-        : Mono.just(SuspendedFence.mayShareTable(there, here, grant));
+        ? new R2dbcTransactionFence(suspended, product, grant, false)
+            .repeat()
+            .thenReturn(Protection.VERIFIED)
+        : Mono.just(rule.compare(there, here));
   }
 
-  private Mono<Boolean> check(Function<Location, Mono<Boolean>> ifAlive) {
+  private Mono<Protection> check(Function<Location, Mono<Protection>> ifAlive) {
     if (activity() == Activity.UNKNOWN) {
       return unchecked("its driver does not report whether a result is being read");
     }
     return awaitIdle()
         .then(Mono.defer(this::ask))
         .map(ifAlive)
-        .onErrorResume(failure -> Mono.just(isLockedDespite(failure)))
+        .onErrorResume(failure -> Mono.just(checkAfter(failure)))
         .defaultIfEmpty(unchecked("it is still reading a result or does not answer"))
         .flatMap(next -> next);
   }
 
-  private Mono<Boolean> unchecked(String cause) {
-    return Mono.just(true).doOnNext(relies -> SuspendedFence.warnOfUnchecked(grant, cause));
+  private Mono<Protection> unchecked(String cause) {
+    return Mono.just(cause).map(rule::unchecked);
   }
 
   /**
@@ -132,19 +133,18 @@ final class R2dbcSuspendedFence {
         : Activity.IDLE;
   }
 
-  private Mono<Boolean> isLockedDespite(Throwable failure) {
+  private Mono<Protection> checkAfter(Throwable failure) {
     if (failure.getCause() instanceof R2dbcException cause
-        && SuspendedFence.AFTER_ERROR.equals(cause.getSqlState())) {
+        && SuspendedFence.mayStillLock(cause.getSqlState())) {
       return suspended
           .sql(search.label())
           .then()
           .onErrorComplete()
           .then(current.sql(search.query()).map(row -> Boolean.TRUE.equals(row.get(0))).one())
-          .doOnNext(labelled -> search.found(labelled, grant))
-          .hasElement();
+          .map(rule::lockFound)
+          .defaultIfEmpty(Protection.NONE);
     }
-    transaction.endedByDatabase(SuspendedFence.ended(grant, failure));
-    return Mono.just(false);
+    return Mono.just(rule.ended(failure));
   }
 
   private Mono<Location> locate(DatabaseClient client) {
@@ -160,12 +160,14 @@ final class R2dbcSuspendedFence {
     @Override
     public Mono<Void> beforeCommit(boolean readOnly) {
       return fence
-          .check(there -> Mono.just(true))
+          .check(there -> Mono.just(Protection.VERIFIED))
           .flatMap(
-              alive ->
-                  alive
-                      ? Mono.fromRunnable(fence.grant::check)
-                      : Mono.error(SuspendedFence.lost(fence.grant)));
+              protection ->
+                  Mono.fromRunnable(
+                      () -> {
+                        fence.rule.checkCommit(protection);
+                        fence.grant.check();
+                      }));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
+import io.holdfast.spring.internal.transaction.SuspendedFence.Protection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -15,52 +16,54 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
   /** MySQL's error after {@code LOCK TABLES}, which has committed the transaction. */
   private static final int TABLE_NOT_LOCKED = 1100;
 
-  /** Returns whether the fence protects a transaction, whose commit then checks it again. */
+  /** Returns whether a transaction relies on the fence, and so needs none of its own. */
   boolean tryRelyOn(GuardedTransaction transaction) throws SQLException {
     if (holder().getConnectionHandle() == null
         || !fence.transaction.connections.contains(holder())) {
-      SuspendedFence.warnOfUnchecked(grant, "JTA manages its connection");
-      return true;
+      return rule().unchecked("JTA manages its connection").isReliedOn();
     }
-    if (!protects()) {
+    Protection protection = check();
+    if (!protection.isReliedOn()) {
       return false;
     }
     grant.check();
-    if (!search().wasHidden()) {
+    if (rule().needsCommitCheck(protection)) {
       transaction.checkBeforeCommit(this);
     }
     return true;
   }
 
-  private boolean protects() throws SQLException {
+  private Protection check() throws SQLException {
     Connection suspended = holder().getConnection();
     Optional<Location> there;
     try {
       there = askSuspended();
     } catch (SQLException e) {
-      return isLockedDespite(e);
+      return checkAfter(e);
     }
-    search().reset();
+    rule().forgetSearch();
     if (there.isEmpty()) {
-      SuspendedFence.warnOfUnchecked(grant, "it may still be transferring rows");
+      Protection assumed = rule().unchecked("it may still be transferring rows");
       // On PostgreSQL, the driver would send statements for this too.
-      return isPostgreSql(suspended)
-          || SuspendedFence.mayShareTable(askDriver(suspended), askDriver(current), grant);
+      boolean mayShareTable =
+          isPostgreSql(suspended)
+              || rule().compare(askDriver(suspended), askDriver(current)).isReliedOn();
+      return mayShareTable ? assumed : Protection.NONE;
     }
     Location here = locate(current);
     return (here.equals(there.get()) && !isPostgreSql(current))
-        ? tryRepeat(suspended)
-        : SuspendedFence.mayShareTable(there.get(), here, grant);
+        ? repeat(suspended)
+        : rule().compare(there.get(), here);
   }
 
   /** Except on PostgreSQL, a deadlock or DDL releases a fence, and the connection goes on. */
-  private boolean tryRepeat(Connection suspended) throws SQLException {
+  private Protection repeat(Connection suspended) throws SQLException {
     try {
       grant.rows.admit(suspended, grant.token, grant.fenceWait(), false);
-      return true;
+      return Protection.VERIFIED;
     } catch (SQLException e) {
       if (e.getErrorCode() == TABLE_NOT_LOCKED) {
-        return false;
+        return Protection.NONE;
       }
       throw e;
     }
@@ -86,30 +89,27 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
     return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
   }
 
-  /**
-   * Checks before the commit. A fence that was taken only now could miss an older holder's write.
-   */
+  /** Checks before the commit. */
   @Override
   public void run() {
     try {
       var unused = askSuspended();
     } catch (SQLException e) {
-      if (!isLockedDespite(e)) {
-        throw SuspendedFence.lost(grant);
-      }
+      rule().checkCommit(checkAfter(e));
     }
   }
 
-  private boolean isLockedDespite(SQLException failure) {
-    if (!SuspendedFence.AFTER_ERROR.equals(failure.getSQLState())) {
-      fence.transaction.endedByDatabase(SuspendedFence.ended(grant, failure));
-      return false;
+  private Protection checkAfter(SQLException failure) {
+    if (!SuspendedFence.mayStillLock(failure.getSQLState())) {
+      return rule().ended(failure);
     }
     LockSearch search = search();
     var unused = firstValue(holder().getConnection(), search.label());
-    Optional<Boolean> found = firstValue(current, search.query());
-    found.ifPresent(labelled -> search.found(labelled, grant));
-    return found.isPresent();
+    return firstValue(current, search.query()).map(rule()::lockFound).orElse(Protection.NONE);
+  }
+
+  private SuspendedFence rule() {
+    return new SuspendedFence(fence.transaction, search(), grant);
   }
 
   private LockSearch search() {

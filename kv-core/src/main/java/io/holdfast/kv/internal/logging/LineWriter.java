@@ -15,14 +15,6 @@ import org.jspecify.annotations.Nullable;
  * and works without allocating memory.
  */
 public final class LineWriter {
-  /** Leaves room for scheduling within the documented 250 ms. */
-  private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  /** Longer writes share one maximum wait, until a fast one grants a short wait again. */
-  private static final long SLOW_NANOS = MAX_WAIT_NANOS / 10;
-
-  private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** The longest flush, as a multiple of its timeout for one line. */
   private static final int FLUSH_FACTOR = 5;
 
@@ -30,6 +22,7 @@ public final class LineWriter {
   private final int capacity;
   private final long lineTimeoutNanos;
   private final LongConsumer onDropped;
+  private final WaitBudget budget = new WaitBudget();
 
   /** The line that is being written, or is next. */
   private @Nullable Node first;
@@ -46,9 +39,9 @@ public final class LineWriter {
   /** The value of {@link #written} when a flush last timed out. */
   private long abandonedAt = -1;
 
-  private long waitNanos = MAX_WAIT_NANOS;
-  private long lastSlowNanos = System.nanoTime();
+  /** Whether a caller has given up on its line. Nobody waits until the queue is empty again. */
   private boolean overdue;
+
   private int users;
   private @Nullable Thread thread;
   private @Nullable Thread exitHook;
@@ -114,7 +107,7 @@ public final class LineWriter {
     size += node.size;
     accepted++;
     notifyAll();
-    if (!overdue && !awaitWritten(accepted, waitNanos)) {
+    if (!overdue && !awaitWritten(accepted, budget.waitNanos())) {
       overdue = true;
       flushAtExit(true);
     }
@@ -240,15 +233,7 @@ public final class LineWriter {
     first = node.next;
     size -= node.size;
     written++;
-    if (endNanos - startNanos > SLOW_NANOS) {
-      waitNanos -= endNanos - startNanos;
-      lastSlowNanos = endNanos;
-    } else if (endNanos - lastSlowNanos > RECOVERY_NANOS) {
-      waitNanos = MAX_WAIT_NANOS;
-    } else {
-      // Pauses of a busy machine can use up the wait, and a healthy output must stay synchronous.
-      waitNanos = Math.max(waitNanos, 2 * SLOW_NANOS);
-    }
+    budget.recordWrite(startNanos, endNanos);
     if (first == null) {
       last = null;
       overdue = false;

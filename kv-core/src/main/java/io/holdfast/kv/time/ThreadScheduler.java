@@ -93,7 +93,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       throw new IllegalStateException("executor did not shut down", e);
     } finally {
       if (!closed.getAndSet(true)) {
-        HandOff.release();
+        HandOff.release(ThreadScheduler.class);
       }
     }
   }

@@ -36,7 +36,7 @@ public final class HandOff {
 
   static {
     // A class of the JDK that is first initialized while the heap is full stays unusable.
-    var unused = isDispatched(0);
+    var unused = isDispatched(null);
   }
 
   private HandOff() {}
@@ -51,11 +51,15 @@ public final class HandOff {
     WRITER.retain();
   }
 
-  /** Undoes one {@link #retain}. An application's thread waits a limited time for queued lines. */
-  public static void release() {
+  /**
+   * Undoes one {@link #retain}. An application's thread waits a limited time for queued lines.
+   *
+   * @param user the calling class, which is on the stack because it is being closed, not because it
+   *     runs a task
+   */
+  public static void release(Class<?> user) {
     WRITER.release();
-    // The scheduler that is being closed is not running the caller.
-    if (!WRITER.isIdle() && !isDispatched(1)) {
+    if (!WRITER.isIdle() && !isDispatched(user.getName())) {
       flush();
     }
   }
@@ -66,14 +70,13 @@ public final class HandOff {
   }
 
   static boolean isNeeded() {
-    return !disabled && isDispatched(0);
+    return !disabled && isDispatched(null);
   }
 
-  private static boolean isDispatched(int ignoredMatches) {
-    int matches = 0;
+  private static boolean isDispatched(@Nullable String ignoredClass) {
     for (StackTraceElement frame : new Throwable().getStackTrace()) {
       for (String prefix : DISPATCHERS) {
-        if (frame.getClassName().startsWith(prefix) && ++matches > ignoredMatches) {
+        if (frame.getClassName().startsWith(prefix) && !frame.getClassName().equals(ignoredClass)) {
           return true;
         }
       }

@@ -162,54 +162,61 @@ public final class Requester implements CallSender, Transport.Listener {
             backoff,
             share.executor,
             ordered ? order : null);
-    List<String> keys = ordered ? call.keys() : List.of();
-    var claim = new Claim(pending, share, keys);
+    var claim = new Claim(pending, share, ordered ? call.keys() : List.of());
     lost.add(claim, 2);
-    claim.count();
-    for (String key : keys) {
-      PendingCall earlier = lastWrites.put(key, pending);
-      if (earlier != null && !earlier.equals(pending)) {
-        earlier.supersede();
-      }
-    }
+    claim.acquire();
+    // The application's callbacks may block, so they leave the order's mailbox.
+    Executor completer = ordered ? share.executor : Runnable::run;
     CompletionStage<Reply> outcome = pending.outcome();
-
     outcome.whenComplete(
         (reply, failure) -> {
           try {
-            claim.release();
-            long took = scheduler.clock().nanos() - started;
-            if (!reserved) {
-              breaker.record(took, failure);
-            }
-            events.ended(call, took, pending.attempts(), failure);
+            finish(call, claim, started, failure);
           } finally {
-            // The application's callbacks may block, so they leave the order's mailbox.
-            Executor completer = ordered ? share.executor : Runnable::run;
             completer.execute(() -> claim.complete(reply, failure));
           }
         });
     if ((reserved && !ordered) || call.writeBytes() < 0) {
       start(pending);
     } else {
-      var permit =
-          (ordered ? ordinary : share)
-              .writes.submit(
-                  this,
-                  Math.max(MIN_WRITE_BYTES, call.writeBytes()),
-                  turn -> {
-                    claim.permit = turn;
-                    startWrite(pending, started);
-                  });
-      outcome.whenComplete(
-          (reply, failure) -> {
-            if (failure == null) {
-              writeNanos = scheduler.clock().nanos() - pending.sentNanos();
-            }
-            permit.release();
-          });
+      queueWrite(call, claim, ordered ? ordinary : share, started);
     }
     return claim.result;
+  }
+
+  /** Starts a write once it fits into the write window of {@code share}. */
+  private void queueWrite(Call call, Claim claim, Share share, long started) {
+    var permit =
+        share.writes.submit(
+            this,
+            Math.max(MIN_WRITE_BYTES, call.writeBytes()),
+            turn -> {
+              // The write may end before submit returns.
+              claim.permit = turn;
+              startWrite(claim.pending, started);
+            });
+    claim.permit = permit;
+    if (claim.pending.outcome().isDone()) {
+      // It may have been aborted in the queue, before the claim had its permit.
+      permit.release();
+    }
+  }
+
+  /** Releases the claim of a call that has ended, and records the outcome. */
+  private void finish(Call call, Claim claim, long started, @Nullable Throwable failure) {
+    try {
+      if (failure == null && claim.permit != null) {
+        // Before the release, which starts the writes that are judged by this time.
+        writeNanos = scheduler.clock().nanos() - claim.pending.sentNanos();
+      }
+    } finally {
+      claim.release();
+    }
+    long took = scheduler.clock().nanos() - started;
+    if (call.lane() != Call.Lane.RESERVED) {
+      breaker.record(took, failure);
+    }
+    events.ended(call, took, claim.pending.attempts(), failure);
   }
 
   /** A lock client's write joins the order only behind an unfinished write to the same key. */
@@ -237,9 +244,16 @@ public final class Requester implements CallSender, Transport.Listener {
       this.keys = keys;
     }
 
-    void count() {
+    /** Counts the call as in flight, and makes it the newest write to its keys. */
+    void acquire() {
       share.inFlight.incrementAndGet();
       counted.set(true);
+      for (String key : keys) {
+        PendingCall earlier = lastWrites.put(key, pending);
+        if (earlier != null && !earlier.equals(pending)) {
+          earlier.supersede();
+        }
+      }
     }
 
     /** Idempotent. */

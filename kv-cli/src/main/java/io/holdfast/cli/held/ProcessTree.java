@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,11 +32,7 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
 
   private static final String TOKEN = "HOLDFAST_FENCING_TOKEN";
 
-  /** Under a nested command: its token, its process ID, and the enclosing tokens. */
   private static final String NESTED = "HOLDFAST_NESTED_TOKENS";
-
-  private static final Pattern NESTED_VALUE =
-      Pattern.compile(NESTED + "=([^ \0]+) (\\d+) ([^\0]*)");
 
   /** Bounds the wait after SIGKILL, which a process in uninterruptible I/O can outlast. */
   private static final int MAX_POLLS = 100;
@@ -49,6 +46,31 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
   /** The IDs of the processes that got SIGKILL. */
   private final Set<String> killed = ConcurrentHashMap.newKeySet();
 
+  /**
+   * The value of {@link #NESTED} in the processes of a nested command.
+   *
+   * @param token the token of the nested command
+   * @param pid its process ID
+   * @param enclosing the token of the enclosing command, or that command's whole value if it is
+   *     nested too
+   */
+  private record Nesting(String token, String pid, String enclosing) {
+    private static final Pattern VARIABLE =
+        Pattern.compile(NESTED + "=(?<token>[^ \0]+) (?<pid>\\d+) (?<enclosing>[^\0]*)");
+
+    static Optional<Nesting> find(String variables) {
+      Matcher match = VARIABLE.matcher(variables);
+      return match.find()
+          ? Optional.of(
+              new Nesting(match.group("token"), match.group("pid"), match.group("enclosing")))
+          : Optional.empty();
+    }
+
+    String value() {
+      return token + " " + pid + " " + enclosing;
+    }
+  }
+
   ProcessTree(Process process, String mark) {
     this.process = process;
     this.mark = mark;
@@ -60,7 +82,8 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
     String chain = Objects.requireNonNullElse(environment.remove(NESTED), "");
     if (outer != null) {
       String enclosing = chain.startsWith(outer + " ") ? chain : outer;
-      environment.put(NESTED, token + " " + ProcessHandle.current().pid() + " " + enclosing);
+      String pid = Long.toString(ProcessHandle.current().pid());
+      environment.put(NESTED, new Nesting(token, pid, enclosing).value());
     }
   }
 
@@ -185,11 +208,13 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
     }
     // Latin-1 keeps one character for each byte, so the search is exact.
     String variables = new String(environment, StandardCharsets.ISO_8859_1);
-    Matcher nested = NESTED_VALUE.matcher(variables);
+    if (variables.contains(TOKEN + "=" + mark)) {
+      return true;
+    }
     // A nested command stops its own processes, unless it is killed first.
-    boolean interrupted =
-        nested.find() && nested.group(3).contains(mark) && killed.contains(nested.group(2));
-    String own = interrupted ? nested.group(1) : mark;
-    return variables.contains(TOKEN + "=" + mark) || variables.contains(TOKEN + "=" + own);
+    return Nesting.find(variables)
+        .filter(nested -> nested.enclosing.contains(mark) && killed.contains(nested.pid))
+        .filter(nested -> variables.contains(TOKEN + "=" + nested.token))
+        .isPresent();
   }
 }

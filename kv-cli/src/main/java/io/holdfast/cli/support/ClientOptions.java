@@ -45,11 +45,6 @@ public final class ClientOptions {
     return other;
   }
 
-  /** Returns the server's URL. */
-  public String url() {
-    return url;
-  }
-
   /** Returns the user's name, unless the login is by other means. */
   public Optional<String> user() {
     return Optional.ofNullable(login.user());

@@ -124,10 +124,6 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
         error -> requests.retryOrFail(error, retry));
   }
 
-  final LockRecord record() {
-    return record;
-  }
-
   @Override
   public final SessionLease lease() {
     return lease;

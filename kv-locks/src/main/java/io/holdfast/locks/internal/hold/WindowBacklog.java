@@ -20,7 +20,10 @@ final class WindowBacklog {
 
   private final Session session;
   private Patience patience = new Patience();
+
+  /** The average time that an attempt occupies the window: one or two round trips. */
   private long latency;
+
   private int inMailbox;
   private boolean backlogged;
   private long backloggedSince;
@@ -33,11 +36,6 @@ final class WindowBacklog {
   /** Records how long an attempt occupied the window. */
   synchronized void occupied(long time) {
     latency = latency == 0 ? time : latency + (time - latency) / 16;
-  }
-
-  /** Returns the average time that an attempt occupies the window: one or two round trips. */
-  synchronized long latency() {
-    return latency;
   }
 
   /** Records that a caller cancelled before the store had answered it. */

@@ -59,6 +59,8 @@ public final class JobState {
 
   private final String job;
   private final List<Entry> entries;
+
+  /** Newest first. */
   private final List<Run> runs;
 
   /** Creates the state from the live entries that match {@link #filter}. */
@@ -136,11 +138,6 @@ public final class JobState {
   /** Extracts the job name from a key. */
   public static String jobOf(String key) {
     return key.split("\\.", 3)[1];
-  }
-
-  /** Returns the stored runs, newest first. */
-  List<Run> runs() {
-    return runs;
   }
 
   /** Returns the newest run, or null if there is none. */

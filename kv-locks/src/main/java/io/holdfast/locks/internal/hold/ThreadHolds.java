@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.internal.MdcScope;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.SelfDeadlockException;
@@ -50,7 +51,7 @@ public final class ThreadHolds {
     private OwnHold(Hold held, Source source) {
       this.held = held;
       this.key = new Key(source, held.name());
-      this.logged = MdcScope.begin(held.name(), held.token());
+      this.logged = MdcScope.ofHold(held.name(), held.token());
     }
 
     /** Returns whether the hold was released or lost. */
@@ -65,7 +66,7 @@ public final class ThreadHolds {
 
     void disown() {
       disowned = true;
-      logged.end();
+      logged.close();
     }
   }
 
@@ -78,7 +79,7 @@ public final class ThreadHolds {
       OwnHold replaced = holds.remove(own.key);
       // An enclosing section is still running, and ends its own scope.
       if (replaced != null && own.key.source != Source.SECTION) {
-        replaced.logged.end();
+        replaced.logged.close();
       }
       holds.put(own.key, own);
       if (holds.size() >= sweepAt) {
@@ -89,7 +90,7 @@ public final class ThreadHolds {
     }
 
     void remove(OwnHold own) {
-      own.logged.end();
+      own.logged.close();
       holds.remove(own.key, own);
     }
   }
@@ -113,7 +114,7 @@ public final class ThreadHolds {
 
   /** Removes one of the calling thread's holds, not necessarily the innermost. */
   public void leave(OwnHold left) {
-    left.logged.end();
+    left.logged.close();
     Owned owned = threads.get(Thread.currentThread());
     if (owned != null) {
       owned.remove(left);

@@ -33,6 +33,8 @@ module io.holdfast.net {
       io.holdfast.console,
       io.holdfast.node;
   exports io.holdfast.net.jetstream;
+  exports io.holdfast.net.jetstream.internal.consumer to
+      io.holdfast.cli;
   exports io.holdfast.net.json;
   exports io.holdfast.net.protocol;
   exports io.holdfast.net.protocol.internal to

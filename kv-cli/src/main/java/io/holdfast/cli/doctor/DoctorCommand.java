@@ -3,7 +3,7 @@ package io.holdfast.cli.doctor;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
-import io.holdfast.net.jetstream.JetStream;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerFile;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.DirectoryReport;
 import io.holdfast.raft.storage.Examination;
@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -61,7 +62,7 @@ public final class DoctorCommand implements Callable<Integer> {
     Path file = DataDirectory.serverFolder(directory).resolve("consumers");
     String found;
     try {
-      int lines = JetStream.countUnreadableConsumers(file);
+      int lines = new ConsumerFile(file).countUnreadable();
       if (lines == 0) {
         return report;
       }
@@ -69,11 +70,24 @@ public final class DoctorCommand implements Callable<Integer> {
     } catch (IOException e) {
       found = PlainReason.of(e);
     }
-    return report.with(
+    return withFinding(
+        report,
         Finding.harmless(
             file,
             0,
             "%s (%s); NATS consumers resume earlier, or their clients must recreate them"
                 .formatted(Examination.IGNORED, found)));
+  }
+
+  private static DirectoryReport withFinding(DirectoryReport report, Finding finding) {
+    return new DirectoryReport(
+        report.root(),
+        report.identity(),
+        report.member(),
+        report.vote(),
+        report.log(),
+        report.segments(),
+        report.snapshots(),
+        Stream.concat(report.findings().stream(), Stream.of(finding)).toList());
   }
 }

@@ -19,6 +19,8 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.cluster.JoinRequiredException;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.StorageFaultException;
+import java.io.FileNotFoundException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -428,7 +430,17 @@ public final class ServerCommand implements Callable<Integer> {
     return failure instanceof StorageFaultException fault
         ? " because its storage failed: "
             + what
-            + (fault.filesAreGone() ? "." : ". No acknowledged write is lost.")
+            + (filesAreGone(fault) ? "." : ". No acknowledged write is lost.")
         : ": " + what;
+  }
+
+  /** Returns whether files have vanished, and possibly acknowledged writes with them. */
+  private static boolean filesAreGone(StorageFaultException fault) {
+    for (Throwable cause = fault.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof FileNotFoundException || cause instanceof NoSuchFileException) {
+        return true;
+      }
+    }
+    return false;
   }
 }

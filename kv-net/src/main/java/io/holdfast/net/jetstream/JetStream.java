@@ -36,7 +36,6 @@ import io.holdfast.net.jetstream.internal.wire.DomainService;
 import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -281,10 +280,5 @@ public final class JetStream implements AutoCloseable {
       }
     }
     return loops.next();
-  }
-
-  /** Returns how many lines of a file of saved consumers a start would skip. */
-  public static int countUnreadableConsumers(Path file) throws IOException {
-    return new ConsumerFile(file).countUnreadable();
   }
 }

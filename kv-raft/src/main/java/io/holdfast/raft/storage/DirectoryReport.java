@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The result of inspecting a data directory. Corrupt parts appear only in the findings.
@@ -30,12 +29,6 @@ public record DirectoryReport(
   /** Returns whether this release can open the directory. */
   public boolean healthy() {
     return findings.stream().allMatch(each -> each.severity() == Finding.Severity.HARMLESS);
-  }
-
-  /** Returns a copy with one more finding. */
-  public DirectoryReport with(Finding finding) {
-    var all = Stream.concat(findings.stream(), Stream.of(finding)).toList();
-    return new DirectoryReport(root, identity, member, vote, log, segments, snapshots, all);
   }
 
   /** Returns whether the directory belongs to a cluster node. */

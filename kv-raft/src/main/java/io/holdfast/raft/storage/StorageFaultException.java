@@ -1,8 +1,6 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
-import java.io.FileNotFoundException;
-import java.nio.file.NoSuchFileException;
 
 /**
  * Thrown when a storage write or sync fails. The failure is fatal: the write's outcome is unknown,
@@ -29,15 +27,5 @@ public final class StorageFaultException extends HoldfastException {
    */
   public StorageFaultException(String message, Throwable cause) {
     super(message, cause);
-  }
-
-  /** {@return whether files have vanished, and possibly acknowledged writes with them} */
-  public boolean filesAreGone() {
-    for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof FileNotFoundException || cause instanceof NoSuchFileException) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -68,6 +68,7 @@ class ArchitectureTest {
                   "election",
                   "locks",
                   "net.http",
+                  "net.jetstream",
                   "net.protocol",
                   "net.remote",
                   "node",

@@ -14,6 +14,7 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -35,9 +36,7 @@ class CachedBucketTest {
           reads.bucket(), CacheOptions.on(time).longestAge(Duration.ofMinutes(1)).meters(meters));
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, Duration.ofMinutes(1)), "no answer");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(1));
   }
 
   private void settle() {

@@ -2,7 +2,6 @@ package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
@@ -10,6 +9,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -25,11 +25,7 @@ class ConfigMetersTest {
   private final ConfigValue<Long> limit = view.value("limit", Codec.integer(), 1L);
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, Duration.ofMinutes(1)),
-        "not done in a minute of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(1));
   }
 
   private long put(String value) {

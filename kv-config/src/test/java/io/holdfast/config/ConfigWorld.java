@@ -1,7 +1,5 @@
 package io.holdfast.config;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
@@ -10,6 +8,7 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -24,11 +23,7 @@ final class ConfigWorld {
       get(store.createBucketAsync(BucketConfig.builder(BUCKET).history(10).build()));
 
   <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, Duration.ofMinutes(1)),
-        "not done in a minute of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(1));
   }
 
   /** Lets everybody hear what happened. */

@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -31,11 +32,7 @@ final class SettingsWriter {
   }
 
   <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        world.time().runUntil(future::isDone, Duration.ofMinutes(5)),
-        "not done in five minutes of virtual time");
-    return future.join();
+    return VirtualTime.await(world.time(), stage, Duration.ofMinutes(5));
   }
 
   /** Commits {@code edit}. */

@@ -13,6 +13,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -81,11 +82,7 @@ class CandidacyTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, Duration.ofMinutes(10)),
-        "not done in ten minutes of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(10));
   }
 
   private void pass(Duration span) {

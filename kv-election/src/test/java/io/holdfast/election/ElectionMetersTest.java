@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.LongTaskTimer;
@@ -64,11 +65,7 @@ class ElectionMetersTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, Duration.ofMinutes(10)),
-        "not done in ten minutes of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(10));
   }
 
   @Test

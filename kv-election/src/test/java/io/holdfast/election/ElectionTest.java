@@ -22,6 +22,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.ReleaseOutcome;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -117,11 +118,7 @@ class ElectionTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, Duration.ofMinutes(10)),
-        "not done in ten minutes of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(10));
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.holdfast.locks;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
@@ -78,10 +78,7 @@ public final class LockWorld {
 
   /** Runs until {@code stage} is complete; its value. */
   public <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(
-        time.runUntil(future::isDone, BOUND), "not done within " + BOUND + " of virtual time");
-    return future.join();
+    return VirtualTime.await(time, stage, BOUND);
   }
 
   /** Runs until {@code stage} has failed; its error. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -25,9 +26,7 @@ class NetworkTroublesTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, LONG), "not done in " + LONG);
-    return future.join();
+    return VirtualTime.await(world.time(), stage, LONG);
   }
 
   /** On a plain server each lock is renewed by itself, so the two can cross on their way. */

@@ -19,6 +19,7 @@ import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -318,9 +319,7 @@ class PlainMutexTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, LONG));
-    return future.join();
+    return VirtualTime.await(world.time(), stage, LONG);
   }
 
   private Locks locksOn(KeyValueStore store) {

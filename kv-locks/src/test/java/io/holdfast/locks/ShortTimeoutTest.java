@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -204,8 +205,6 @@ class ShortTimeoutTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, LONG));
-    return future.join();
+    return VirtualTime.await(world.time(), stage, LONG);
   }
 }

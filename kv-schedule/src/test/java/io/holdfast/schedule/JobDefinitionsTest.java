@@ -12,6 +12,7 @@ import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -72,9 +73,7 @@ class JobDefinitionsTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, Duration.ofMinutes(1)));
-    return future.join();
+    return VirtualTime.await(world.time(), stage, Duration.ofMinutes(1));
   }
 
   private List<Entry> stored(List<String> filters) {

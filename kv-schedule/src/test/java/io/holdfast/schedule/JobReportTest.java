@@ -12,6 +12,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobReport.State;
 import io.holdfast.schedule.internal.model.Ticks;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -96,8 +97,6 @@ class JobReportTest {
   }
 
   private <T> T await(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, PERIOD.multipliedBy(2)));
-    return future.join();
+    return VirtualTime.await(time, stage, PERIOD.multipliedBy(2));
   }
 }

@@ -18,6 +18,7 @@ import io.holdfast.schedule.Run.Outcome;
 import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
@@ -96,9 +97,7 @@ class JobsTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, Duration.ofMinutes(10)), "nothing came of it");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(10));
   }
 
   private static Instant at(String clock) {

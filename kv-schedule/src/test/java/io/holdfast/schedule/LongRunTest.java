@@ -14,6 +14,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Run.Outcome;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -229,8 +230,6 @@ class LongRunTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, Duration.ofMinutes(10)), "not done in time");
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(10));
   }
 }

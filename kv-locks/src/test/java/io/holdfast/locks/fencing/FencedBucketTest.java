@@ -3,7 +3,6 @@ package io.holdfast.locks.fencing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
@@ -12,6 +11,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -112,8 +112,6 @@ class FencedBucketTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, Duration.ofMinutes(1)));
-    return future.join();
+    return VirtualTime.await(time, stage, Duration.ofMinutes(1));
   }
 }

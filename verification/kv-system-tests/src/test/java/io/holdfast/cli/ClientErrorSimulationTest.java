@@ -29,6 +29,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FailingScheduler;
 import io.holdfast.testkit.simulation.FailingScheduler.SimulatedError;
 import io.holdfast.testkit.simulation.FaultPlan;
@@ -88,9 +89,7 @@ class ClientErrorSimulationTest {
     }
 
     <T> T get(CompletionStage<T> stage) {
-      var future = stage.toCompletableFuture();
-      assertTrue(simulation.time().runUntil(future::isDone, RECOVERY), "a call never ended");
-      return future.join();
+      return VirtualTime.await(simulation.time(), stage, RECOVERY);
     }
 
     void pass(Duration time) {

@@ -12,6 +12,7 @@ import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -74,8 +75,6 @@ class EndedWatchTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(time.runUntil(future::isDone, WHILE));
-    return future.join();
+    return VirtualTime.await(time, stage, WHILE);
   }
 }

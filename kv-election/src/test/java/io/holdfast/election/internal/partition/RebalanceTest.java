@@ -12,6 +12,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -90,9 +91,7 @@ class RebalanceTest {
   }
 
   private <T> T get(CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, Duration.ofMinutes(1)));
-    return future.join();
+    return VirtualTime.await(world.time(), stage, Duration.ofMinutes(1));
   }
 
   private List<Integer> shares() {

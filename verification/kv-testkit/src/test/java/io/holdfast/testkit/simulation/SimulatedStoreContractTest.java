@@ -4,6 +4,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.testkit.KeyValueStoreContract;
+import io.holdfast.testkit.internal.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -34,12 +35,8 @@ class SimulatedStoreContractTest extends KeyValueStoreContract {
 
   @Override
   public <T> T await(CompletionStage<T> stage) {
-    var answer = stage.toCompletableFuture();
-    if (!world.time().runUntil(answer::isDone, PATIENCE)) {
-      throw new AssertionError("nothing came of it within " + PATIENCE);
-    }
     try {
-      return answer.join();
+      return VirtualTime.await(world.time(), stage, PATIENCE);
     } catch (CompletionException e) {
       if (e.getCause() instanceof RuntimeException failure) {
         throw failure;

@@ -15,6 +15,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.testkit.internal.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,10 +260,8 @@ class SimulatedWorldTest {
   }
 
   private static <T> T await(SimulatedWorld world, CompletionStage<T> stage) {
-    var future = stage.toCompletableFuture();
-    assertTrue(world.time().runUntil(future::isDone, Duration.ofMinutes(1)), "no answer");
     try {
-      return future.join();
+      return VirtualTime.await(world.time(), stage, Duration.ofMinutes(1));
     } catch (CompletionException e) {
       if (e.getCause() instanceof RuntimeException failure) {
         throw failure;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
-import java.nio.file.Path;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -52,14 +52,8 @@ class TerminalOutputTest {
       bucket.put("plain", CONTROLS);
       bucket.put("key\u009b\u202e", "value");
       var builder =
-          new ProcessBuilder(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-XX:TieredStopAtLevel=1",
-              "-Dfile.encoding=UTF-8",
-              "-cp",
-              System.getProperty("java.class.path"),
-              TerminalOutputTest.class.getName(),
-              node.url().orElseThrow());
+          ChildJvm.with("-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8")
+              .process(TerminalOutputTest.class, node.url().orElseThrow());
       builder.environment().put("HOLDFAST_TERMINAL", "1");
 
       Process process = builder.redirectErrorStream(true).start();

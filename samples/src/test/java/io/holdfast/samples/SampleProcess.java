@@ -3,11 +3,10 @@ package io.holdfast.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -29,15 +28,11 @@ final class SampleProcess {
 
   private static String run(Path directory, String classes, String program, String... arguments)
       throws Exception {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
-    command.addAll(List.of("-cp", classes + System.getProperty("java.class.path")));
-    command.add(program);
-    command.addAll(List.of(arguments));
     Path output = directory.resolve("output");
     var process =
-        new ProcessBuilder(command)
+        ChildJvm.small("-Xmx256m")
+            .classPath(classes + System.getProperty("java.class.path"))
+            .process(program, arguments)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())

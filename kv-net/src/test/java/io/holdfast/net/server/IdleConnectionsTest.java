@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,16 +68,10 @@ class IdleConnectionsTest {
 
   /** With the memory settings of {@code ./holdfast server}. */
   private static Process start() throws IOException {
-    List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseG1GC",
-            "-Xms36m",
-            "-Xmx512m",
-            "-cp",
-            System.getProperty("java.class.path"),
-            IdleServer.class.getName());
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return ChildJvm.with("-XX:+UseG1GC", "-Xms36m", "-Xmx512m")
+        .process(IdleServer.class)
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
   }
 
   private void connect(List<SocketChannel> clients, int port, int count) throws IOException {

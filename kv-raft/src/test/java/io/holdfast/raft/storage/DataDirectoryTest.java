@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.storage.DataDirectory.Identity;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,14 +105,7 @@ class DataDirectoryTest {
 
   private String openElsewhere() throws Exception {
     var process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Opener.class.getName(),
-                root.toString())
-            .redirectErrorStream(true)
-            .start();
+        ChildJvm.with().process(Opener.class, root.toString()).redirectErrorStream(true).start();
     assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
     var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return said.lines()

@@ -12,6 +12,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -159,14 +160,10 @@ class AgentIT {
       Process python = start("python3", "worker.py", counter.address());
       Process node = start("node", "worker.mjs", counter.address());
       start(goWorker(), counter.address());
-      start(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-XX:TieredStopAtLevel=1",
-          "-cp",
-          System.getProperty("java.class.path"),
-          HttpCounter.Worker.class.getName(),
-          urls,
-          counter.address());
+      var javaWorker =
+          ChildJvm.with("-XX:TieredStopAtLevel=1")
+              .process(HttpCounter.Worker.class, urls, counter.address());
+      start(javaWorker.command().toArray(String[]::new));
       awaitProgress(counter);
 
       var orphans = new ArrayList<ProcessHandle>();

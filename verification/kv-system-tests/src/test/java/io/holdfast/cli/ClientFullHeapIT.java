@@ -8,9 +8,9 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,15 +50,8 @@ class ClientFullHeapIT {
   }
 
   private static Process start(String url) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx48m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            FullHeapService.class.getName(),
-            url)
+    return ChildJvm.small("-Xmx48m")
+        .process(FullHeapService.class, url)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

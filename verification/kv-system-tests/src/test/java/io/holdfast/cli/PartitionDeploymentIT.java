@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.PartitionProcess.Work;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -152,13 +153,9 @@ class PartitionDeploymentIT {
   /** Returns when the process has started its worker. */
   private Process start(Work work, int count) throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                PartitionProcess.class.getName(),
+        ChildJvm.small()
+            .process(
+                PartitionProcess.class,
                 cluster.server(1).url(),
                 work.name(),
                 Integer.toString(count))

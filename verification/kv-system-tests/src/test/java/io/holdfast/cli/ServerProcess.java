@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -106,20 +107,14 @@ public final class ServerProcess implements AutoCloseable {
 
   /** The command line that runs {@code holdfast arguments…} on this JVM. */
   public static List<String> command(String... arguments) {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1"));
     // Maven passes the packaged jars and their class-data archive, which shortens every start.
     String packaged = System.getProperty("holdfast.packaged.classpath");
-    if (packaged == null) {
-      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    } else {
-      command.add("-XX:SharedArchiveFile=" + System.getProperty("holdfast.packaged.archive"));
-      command.addAll(List.of("-Xlog:cds*=off", "-cp", packaged));
-    }
-    command.add(Holdfast.class.getName());
-    command.addAll(List.of(arguments));
-    return command;
+    String archive = "-XX:SharedArchiveFile=" + System.getProperty("holdfast.packaged.archive");
+    ChildJvm jvm =
+        packaged == null
+            ? ChildJvm.small("-Xmx256m")
+            : ChildJvm.small("-Xmx256m", archive, "-Xlog:cds*=off").classPath(packaged);
+    return jvm.process(Holdfast.class, arguments).command();
   }
 
   public long pid() {

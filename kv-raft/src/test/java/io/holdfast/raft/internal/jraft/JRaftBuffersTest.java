@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,13 +17,8 @@ class JRaftBuffersTest {
   @Test
   void shouldKeepNoRequestBufferOnceAStoreHasBeenOpened(@TempDir Path folder) throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Probe.class.getName(),
-                folder.toString())
+        ChildJvm.with("-XX:TieredStopAtLevel=1")
+            .process(Probe.class, folder.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (var output = process.inputReader()) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.faults;
 
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,13 +41,9 @@ final class WorkerFleet implements AutoCloseable {
   }
 
   private Process start(int which) throws IOException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx64m", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.add(name(which));
-    command.addAll(arguments);
-    return new ProcessBuilder(command)
+    var worker = ChildJvm.small("-Xmx64m").process(main, name(which));
+    worker.command().addAll(arguments);
+    return worker
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name(which)).toFile()))
         .start();

@@ -5,6 +5,8 @@ import io.holdfast.raft.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The real disk, but it fails, fills up or hangs when told to. Thread-safe: its switches are
- * volatile.
+ * volatile, and its monitor guards the sizes and the capacity.
  */
 final class FaultyDisk extends ForwardingDisk {
   private final AtomicLong syncs = new AtomicLong();
@@ -26,13 +28,19 @@ final class FaultyDisk extends ForwardingDisk {
   private volatile CountDownLatch gate = new CountDownLatch(0);
   private volatile CountDownLatch held = new CountDownLatch(1);
 
+  private final Map<Path, Long> sizes = new HashMap<>();
+  private boolean limited;
+  private long capacity;
+
+  /** Creates a disk with the real disk's free space. */
   FaultyDisk() {
-    this(Disk.real());
+    super(Disk.real());
   }
 
-  /** The same over another disk. */
-  FaultyDisk(Disk disk) {
-    super(disk);
+  static FaultyDisk withCapacity(long bytes) {
+    var disk = new FaultyDisk();
+    disk.capacity(bytes);
+    return disk;
   }
 
   /** Every sync from now on fails. */
@@ -96,6 +104,44 @@ final class FaultyDisk extends ForwardingDisk {
     return syncs.get();
   }
 
+  /** Limits the total size of the files, as if another program took or freed space. */
+  synchronized void capacity(long bytes) {
+    capacity = bytes;
+    limited = true;
+  }
+
+  synchronized long used() {
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private synchronized void grow(Path path, long size) throws NoSpaceException {
+    long growth = size - sizes.getOrDefault(path, 0L);
+    if (limited && growth > 0 && used() + growth > capacity) {
+      throw new NoSpaceException("No space left, as told", new IOException("planted"));
+    }
+    sizes.merge(path, size, Math::max);
+  }
+
+  @Override
+  public synchronized long usableBytes(Path folder) {
+    return limited ? Math.max(0, capacity - used()) : super.usableBytes(folder);
+  }
+
+  @Override
+  public synchronized void rename(Path from, Path to) throws IOException {
+    super.rename(from, to);
+    Long size = sizes.remove(from);
+    if (size != null) {
+      sizes.put(to, size);
+    }
+  }
+
+  @Override
+  public synchronized void delete(Path file) throws IOException {
+    super.delete(file);
+    sizes.remove(file);
+  }
+
   @Override
   public DiskFile create(Path file) throws IOException {
     return new FaultyFile(file, super.create(file), true);
@@ -139,6 +185,7 @@ final class FaultyDisk extends ForwardingDisk {
       if (growing && full) {
         throw new NoSpaceException("no space left, as told", new IOException("planted"));
       }
+      grow(path, position + from.remaining());
       super.write(from, position);
     }
 

@@ -48,7 +48,7 @@ class FullDiskTest {
 
   private static final int VALUE_BYTES = MEBIBYTE / 2;
 
-  private final SmallDisk disk = new SmallDisk(CAPACITY);
+  private final FaultyDisk disk = FaultyDisk.withCapacity(CAPACITY);
   private final List<Throwable> fatal = new ArrayList<>();
   private final Path folder;
 
@@ -112,13 +112,12 @@ class FullDiskTest {
   @Test
   void shouldApplyStalledWritesOnceDiskSpaceIsFreed() throws InterruptedException {
     disk.capacity(3 * SEGMENT_BYTES + MEBIBYTE);
-    var faulty = new FaultyDisk(disk);
-    try (var store = open(faulty, Fsync.SYNC)) {
+    try (var store = open(disk, Fsync.SYNC)) {
       var bucket = store.createBucket(BucketConfig.of("data"));
       var release = new CountDownLatch(1);
-      faulty.holdSyncs(".segment", release);
+      disk.holdSyncs(".segment", release);
       var before = store.submit(put("before"));
-      faulty.awaitHeldSync();
+      disk.awaitHeldSync();
       var waiting = new ArrayList<CompletableFuture<Outcome>>();
       for (int i = 0; i < 40; i++) {
         waiting.add(store.submit(put("key" + i)));

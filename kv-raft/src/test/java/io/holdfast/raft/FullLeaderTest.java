@@ -29,13 +29,13 @@ class FullLeaderTest {
   /** So many begin another log segment, which is when a disk is found to be full. */
   private static final int VALUES_A_SEGMENT = LogOptions.SEGMENT_BYTES / VALUE.length() + 1;
 
-  private final List<SmallDisk> disks = new ArrayList<>();
+  private final List<FaultyDisk> disks = new ArrayList<>();
 
   @Test
   void shouldTransferLeadershipToANodeWithSpace(@TempDir Path folder) throws Exception {
     try (var cluster = new TestCluster(folder, NODES)) {
       for (int number = 1; number <= NODES; number++) {
-        var disk = new SmallDisk(Long.MAX_VALUE);
+        var disk = FaultyDisk.withCapacity(Long.MAX_VALUE);
         disks.add(disk);
         cluster.begin(number, options -> options.disk(disk).fsync(Fsync.RELAXED));
       }
@@ -44,7 +44,7 @@ class FullLeaderTest {
       // The full node refuses its own clients, whoever leads: it could not tell them what came of
       // it.
       Bucket other = TestCluster.once(() -> cluster.store(full % NODES + 1).bucket("data"));
-      SmallDisk small = disks.get(full - 1);
+      FaultyDisk small = disks.get(full - 1);
       small.capacity(small.used());
 
       for (int i = 0; i < 2 * VALUES_A_SEGMENT; i++) {

@@ -158,7 +158,7 @@ class RecoveryTest {
     assertThrows(
         DiskFullException.class,
         () ->
-            new Recovery(RecoveryOptions.DEFAULT, new SmallDisk(1 << 20), Instant::now)
+            new Recovery(RecoveryOptions.DEFAULT, FaultyDisk.withCapacity(1 << 20), Instant::now)
                 .restore(backup(), target()));
     assertMessage(
         "did not finish", assertThrows(DirectoryRefusedException.class, () -> open(target())));

@@ -1,4 +1,4 @@
-# Three nodes with TLS and authentication. Needs the secret from make-secrets; see docs/operations/install.md.
+# Three nodes with TLS and authentication. Needs the secret from make-secrets; see docs/operations/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -39,7 +39,7 @@ spec:
   replicas: 3
   # The first pod cannot become ready alone.
   podManagementPolicy: Parallel
-  # A rolling update would stop a second pod while one is down. See docs/operations/install.md for updates.
+  # A rolling update would stop a second pod while one is down. See docs/operations/kubernetes.md for updates.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: holdfast}

@@ -1,4 +1,4 @@
-# Three nodes, nightly backups and a network policy. Needs the secret from make-secrets; see docs/operations/install.md.
+# Three nodes, nightly backups and a network policy. Needs the secret from make-secrets; see docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -137,7 +137,7 @@ test('backs up with the CronJob and restores as the manual says', async () => {
       'exec -i') cd "$(cat claim)"; exec bash -ec "\${9//\\/tmp/../tmp}" ;;
       'delete pod') rm claim ;;
     esac`, {mode: 0o755});
-  const [fetchBackup, restore] = [...read(`${home}/docs/operations/install.md`).split('### Restoring')[1].matchAll(/```sh\n(.*?)\n```/gs)]
+  const [fetchBackup, restore] = [...read(`${home}/docs/operations/kubernetes.md`).split('## Restoring')[1].matchAll(/```sh\n(.*?)\n```/gs)]
     .map(([, block]) => block.replaceAll('deploy/', '"$HOLDFAST_HOME"/deploy/'));
   await shell(fetchBackup).exits(0);
   await Promise.all(pods.map(pod => pod.stop('SIGTERM')));

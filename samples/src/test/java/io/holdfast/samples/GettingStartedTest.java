@@ -49,6 +49,21 @@ class GettingStartedTest {
   }
 
   @Test
+  void shouldRejectAFormerHolderInTheProgramOfTheFencingGuide() throws Exception {
+    Path page = PAGE.resolveSibling("fencing.md");
+    Path classes = compile(Pages.code(page, "java").subList(0, 1));
+
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      String output =
+          SampleProcess.outputOf(project, classes, "demo.Fenced", node.url().orElseThrow());
+      assertTrue(output.contains("the former holder was rejected"), output);
+    }
+    assertEquals(
+        first(Files.readString(Pages.ROOT.resolve("pom.xml")), "<h2.version>(.*?)<"),
+        first(Files.readString(page), "`com.h2database:h2:(.*?)`"));
+  }
+
+  @Test
   void shouldCompileAndPassTheDocumentedTest() throws Exception {
     var classPath = new URL[] {compile().toUri().toURL()};
     try (var loader = new URLClassLoader(classPath, getClass().getClassLoader())) {
@@ -112,14 +127,19 @@ class GettingStartedTest {
 
   /** Writes the files of the page and compiles them as the page's pom does, all warnings on. */
   private Path compile() throws Exception {
+    var sources = Pages.code(PAGE, "java");
+    assertEquals(2, sources.size());
+    return compile(sources);
+  }
+
+  private Path compile(List<Pages.Code> sources) throws Exception {
     var files = new ArrayList<Path>();
-    for (var code : Pages.code(PAGE, "java")) {
+    for (var code : sources) {
       Path file = project.resolve(code.file());
       Files.createDirectories(file.getParent());
       Files.writeString(file, code.body());
       files.add(file);
     }
-    assertEquals(2, files.size());
     Path classes = Files.createDirectories(project.resolve("classes"));
     var compiler = ToolProvider.getSystemJavaCompiler();
     var said = new StringWriter();

@@ -50,7 +50,8 @@ class DocumentedCommandsTest {
 
   @Test
   void shouldDocumentOnlyHoldfastCommandsThatExist() throws IOException {
-    var shown = DocumentedCommands.of(ROOT, "./holdfast");
+    var shown = new ArrayList<>(DocumentedCommands.of(ROOT, "./holdfast"));
+    shown.addAll(DocumentedCommands.of(ROOT, "holdfast"));
     assertTrue(shown.size() > 12, "commands were not found: " + shown);
     var root = new CommandLine(Holdfast.class);
     shown.forEach(each -> checkHoldfast(root, each));

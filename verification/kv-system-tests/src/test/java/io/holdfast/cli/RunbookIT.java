@@ -105,7 +105,7 @@ class RunbookIT {
 
   /** Returns the arguments of the page's command that starts with {@code prefix}. */
   private List<String> documented(String prefix, int node) throws IOException {
-    String start = "./holdfast " + prefix;
+    String start = "holdfast " + prefix;
     String line =
         DocumentedCommands.block(PAGE, start).stream()
             .filter(each -> each.startsWith(start))

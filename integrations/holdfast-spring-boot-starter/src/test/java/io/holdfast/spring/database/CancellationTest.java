@@ -38,8 +38,14 @@ class CancellationTest {
     var ran = new AtomicBoolean();
     List<Connection> others = borrowAllButOne();
     try {
-      Mono<Void> inner = R2DBC.newTransaction(Mono.fromRunnable(() -> ran.set(true)));
+      var requested = new CompletableFuture<Void>();
+      Mono<Void> inner =
+          R2DBC
+              .newTransaction(Mono.fromRunnable(() -> ran.set(true)))
+              .doFirst(() -> requested.complete(null));
       var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
+      // The pool also counts the outer transaction as pending, for a moment.
+      requested.get(30, TimeUnit.SECONDS);
       Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
       call.cancel(false);
       Applications.await("the end of the wait", () -> METRICS.pendingAcquireSize() == 0);

@@ -8,11 +8,14 @@ import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.DistributedLock;
 import jakarta.annotation.security.RolesAllowed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -75,6 +78,31 @@ class BeanCycleTest {
   @EnableScheduling
   @Import(Database.class)
   static class Shop {}
+
+  static class WithAsync {
+    @Autowired WithAsync self;
+
+    @DistributedLock("invoices")
+    void send() {}
+
+    @Async
+    void mail() {}
+  }
+
+  @EnableAsync
+  @Import(WithAsync.class)
+  static class Mailer {}
+
+  @Test
+  void shouldWarnIfSpringAbandonsTheBean() {
+    try (var log = new CapturedLog()) {
+      Applications.start(
+              Mailer.class, Applications.MEMORY, "spring.main.allow-circular-references=true")
+          .close();
+
+      assertEquals(1, log.count("send() may run unprotected", "Break the cycle"));
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(

@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
 import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.method.MethodConfiguration;
+import io.holdfast.spring.internal.store.ApplicationMeters;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
@@ -43,6 +44,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
+  ApplicationMeters.class,
   StoreConfiguration.class,
   MethodConfiguration.class,
   HealthConfiguration.class,
@@ -63,7 +65,7 @@ public class HoldfastAutoConfiguration {
   @Bean
   Defaults holdfastDefaults(
       HoldfastProperties properties,
-      ObjectProvider<MeterRegistry> meters,
+      ApplicationMeters meters,
       ObjectProvider<ObservationRegistry> observations) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
     // Looked up on first use, because its handlers may depend on a recipe.
@@ -74,7 +76,7 @@ public class HoldfastAutoConfiguration {
             .owner(properties.ownerOrDefault())
             .leaseTtl(properties.leaseTtl())
             .taskWrapper(new TaskObservations(registry));
-    MeterRegistry metered = meters.getIfUnique();
+    MeterRegistry metered = meters.registry().orElse(null);
     return new Defaults(scheduler, metered == null ? options : options.meters(metered));
   }
 

@@ -15,6 +15,7 @@ import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.CurrentToken;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,10 +33,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -196,6 +200,30 @@ class BeanLifecycleTest {
     }
   }
 
+  @SuppressWarnings("serial")
+  static class SeedingAdvisor extends NameMatchMethodPointcutAdvisor {
+    SeedingAdvisor(Users users) {
+      users.addAdministrator();
+    }
+  }
+
+  /** Among these libraries, Spring creates the advisor before it has finished its own. */
+  @Import({Callers.class, Users.class})
+  static class SeedingRealm {
+    @Bean
+    static BeanDefinitionRegistryPostProcessor library() {
+      return registry ->
+          registry.registerBeanDefinition("advisor", new RootBeanDefinition(SeedingAdvisor.class));
+    }
+  }
+
+  @Test
+  void shouldFenceACallDuringTheCreationOfAnAdvisor() {
+    try (var context = Applications.start(SeedingRealm.class, Applications.MEMORY, "async=true")) {
+      assertEquals(List.of("users"), Database.fences(context));
+    }
+  }
+
   @Test
   void shouldNotLetAnEarlyManagerCommitAfterTheLockIsLost() {
     try (var context = Applications.start(Early.class, Applications.MEMORY)) {
@@ -213,6 +241,50 @@ class BeanLifecycleTest {
 
       assertThrows(LockLostException.class, () -> context.getBean(Accounts.class).locked(work));
       assertEquals(List.of("users"), Database.fences(context));
+    }
+  }
+
+  static class Metered extends Early {
+    /** Configures the registry, as Spring Boot does. */
+    @Bean
+    static BeanPostProcessor binder() {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+          if (bean instanceof SimpleMeterRegistry meters) {
+            meters.counter("bound").increment();
+          }
+          return bean;
+        }
+      };
+    }
+
+    @Bean
+    SimpleMeterRegistry meters() {
+      return new SimpleMeterRegistry();
+    }
+  }
+
+  @Test
+  void shouldNotCreateTheMeterRegistryForAnEarlyCall() {
+    try (var context = Applications.start(Metered.class, Applications.MEMORY)) {
+      String meters = context.getBean(SimpleMeterRegistry.class).getMetersAsString();
+      assertTrue(meters.contains("bound(") && meters.contains("holdfast."), meters);
+    }
+  }
+
+  static class Scanner {
+    @Bean
+    static BeanFactoryPostProcessor scanner() {
+      return beans -> beans.getBean(Locks.class);
+    }
+  }
+
+  @Test
+  void shouldStartIfAFactoryPostProcessorNeedsTheLocks() throws Exception {
+    try (var context = Applications.start(Scanner.class, Applications.MEMORY);
+        var held = context.getBean(Locks.class).mutex("orders").acquire(Duration.ofSeconds(20))) {
+      assertTrue(held.held());
     }
   }
 

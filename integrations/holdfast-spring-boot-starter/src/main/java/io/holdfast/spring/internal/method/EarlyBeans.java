@@ -4,12 +4,14 @@ import io.holdfast.spring.internal.hold.Libraries;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
 
@@ -23,10 +25,12 @@ final class EarlyBeans
         BeanFactoryAware,
         BeanFactoryInitializer<ConfigurableListableBeanFactory> {
   private volatile List<BeanPostProcessor> processors = List.of();
+  private @Nullable ConfigurableBeanFactory factory;
 
   /** Uses names, because a search by type can create factory beans before proxies exist. */
   @Override
   public void setBeanFactory(BeanFactory beans) {
+    factory = (ConfigurableBeanFactory) beans;
     processors =
         Stream.of("holdfastTransactionAdvice", "holdfastAdviceOrder")
             .filter(beans::containsBean)
@@ -42,6 +46,9 @@ final class EarlyBeans
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
+    if (Libraries.TRANSACTIONS && bean instanceof Advised proxy) {
+      MissedTransactions.addProvisionally(proxy, Objects.requireNonNull(factory));
+    }
     Object result = bean;
     for (BeanPostProcessor processor : processors) {
       result = Objects.requireNonNull(processor.postProcessAfterInitialization(result, name));

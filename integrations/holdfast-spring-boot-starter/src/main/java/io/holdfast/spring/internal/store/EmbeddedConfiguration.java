@@ -5,7 +5,6 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.cluster.PeerAddress;
 import io.holdfast.spring.NodeCustomizer;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Objects;
@@ -27,7 +26,7 @@ class EmbeddedConfiguration {
   @Bean
   HoldfastNode holdfastNode(
       HoldfastProperties properties,
-      ObjectProvider<MeterRegistry> meters,
+      ApplicationMeters meters,
       ObjectProvider<NodeCustomizer> customizers) {
     if (!properties.url().isEmpty()) {
       throw SetupException.twoStores("holdfast.embedded.*");
@@ -47,7 +46,7 @@ class EmbeddedConfiguration {
       node.insecure();
     }
     cluster(settings, node);
-    meters.ifUnique(node::meters);
+    meters.registry().ifPresent(node::meters);
     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
     return node.start();
   }

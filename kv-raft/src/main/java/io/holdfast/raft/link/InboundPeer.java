@@ -32,12 +32,10 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   private final Executor threads;
   private final Mailbox inOrder;
   private final RejectionLog refusals;
+  private final FrameProgress progress = new FrameProgress();
   private @Nullable Endpoint from;
   private long lastRequestId;
   private long lastNotice = System.nanoTime();
-
-  /** Whether the current read has completed a frame. */
-  private boolean frameRead;
 
   InboundPeer(
       LinkOptions options,
@@ -50,6 +48,11 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     // Without a worker thread, run on the event loop: not responding would trigger an election.
     this.inOrder = new Mailbox(task -> Offer.to(threads, task));
     this.refusals = refusals;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    ctx.pipeline().addFirst(progress);
   }
 
   @Override
@@ -69,10 +72,9 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    if (!frameRead && from != null) {
+    if (progress.isMoving() && from != null) {
       reportProgress(ctx);
     }
-    frameRead = false;
     ctx.fireChannelReadComplete();
   }
 
@@ -86,7 +88,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
-    frameRead = true;
+    progress.frameCompleted();
     if (from == null) {
       handshake(ctx, frame);
     } else if (frame instanceof LinkFrame.Request request) {

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state
  * except {@link #ready} is confined to the event loop.
  *
- * <p>A slow link is not a failure: part of a frame counts as a sign of life, and the timeout of a
- * {@linkplain RequestPriority#isTransfer transfer} restarts whenever it moves closer to the peer.
+ * <p>A slow link is not a failure: a {@linkplain FrameProgress moving frame} counts as a sign of
+ * life, and the timeout of a {@linkplain RequestPriority#isTransfer transfer} restarts whenever it
+ * moves closer to the peer.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class OutboundConnection {
@@ -62,7 +63,6 @@ final class OutboundConnection {
     }
 
     void complete(@Nullable Message answer, @Nullable Throwable error) {
-
       try {
         executor.execute(() -> run(answer, error));
       } catch (RejectedExecutionException closing) {
@@ -317,15 +317,18 @@ final class OutboundConnection {
 
   /** Handles frames from the peer. */
   private final class ResponseHandler extends SimpleChannelInboundHandler<LinkFrame> {
-    /** Whether the current read has completed a frame. */
-    private boolean frameRead;
+    private final FrameProgress progress = new FrameProgress();
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+      ctx.pipeline().addFirst(progress);
+    }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-      if (!frameRead && isReady()) {
+      if (progress.isMoving() && isReady()) {
         partArrived();
       }
-      frameRead = false;
       ctx.fireChannelReadComplete();
     }
 
@@ -337,7 +340,7 @@ final class OutboundConnection {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
       lastReceived = System.nanoTime();
-      frameRead = true;
+      progress.frameCompleted();
       if (frame instanceof LinkFrame.Response response) {
         advancedAfter = Math.min(advancedAfter, response.id());
         end(response.id(), response.content(), null);

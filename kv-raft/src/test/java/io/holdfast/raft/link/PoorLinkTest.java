@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -65,6 +66,21 @@ class PoorLinkTest {
     proxy.throttle(MEGABIT);
 
     assertEquals(LARGE, send(sender, SMALL, LONG).get());
+  }
+
+  @Test
+  void shouldCloseAConnectionOnWhichARequestTrickles() {
+    proxy.throttle(MEGABIT / 8);
+
+    assertTrue(failureOf(send(sender, LARGE, LONG)).toString().contains("was lost"));
+  }
+
+  @Test
+  void shouldCloseAConnectionOnWhichAReplyTrickles() {
+    receiver.serve((request, answer) -> answer.accept(LARGE));
+    proxy.throttle(MEGABIT / 8);
+
+    assertTrue(failureOf(send(sender, SMALL, LONG)).toString().contains("was lost"));
   }
 
   @Test

@@ -34,6 +34,9 @@ public final class MembershipService implements AutoCloseable {
   private final Repeating poller;
   private final Repeating diskCheck;
 
+  /** Whether the list on disk has this process's address. It has not during a move. */
+  private volatile boolean storedHere;
+
   public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
     this.spec = spec;
     this.place = place;
@@ -47,6 +50,7 @@ public final class MembershipService implements AutoCloseable {
     this.messages = new ServerMessages(place, log, cluster);
     place.comparison().attach(log);
     this.port = Objects.requireNonNull(spec.port());
+    this.storedHere = isListedHere(place.book().roster());
     this.twins =
         new TwinCheck(
             port.self(),
@@ -102,15 +106,21 @@ public final class MembershipService implements AutoCloseable {
     }
   }
 
+  private boolean isListedHere(Roster roster) {
+    return TwinCheck.listedElsewhere(port.self(), roster) == null;
+  }
+
   /** Persists the latest list. Overlapping updates may write the same list twice. */
   private void persist() {
     Roster roster = place.book().roster();
-    if (TwinCheck.listedElsewhere(port.self(), roster) != null) {
+    boolean listedHere = isListedHere(roster);
+    if (storedHere && !listedHere) {
       // With a twin's address on disk, a restart in place would be refused as a copy.
       return;
     }
     try {
       place.peers().write(new PeersFile.Peers(roster.version(), roster.text()));
+      storedHere = listedHere;
     } catch (DiskFullException e) {
       logger.warn("Could not cache the member list on disk: {}", e.getMessage());
     }

@@ -155,8 +155,8 @@ final class TwinCheck {
       errors.accept(
           ("Two processes run as node '%s': the member list has changed from this one's address, %s,"
                   + " to %s. Both can vote, so writes can be lost. Stop the one that you do not want and"
-                  + " its supervisor. Once 'holdfast cluster status' shows the other's address, replace"
-                  + " its directory with 'holdfast cluster heal %1$s'")
+                  + " its supervisor. Once 'holdfast cluster status' shows the other's address, heal"
+                  + " the node with 'holdfast cluster heal %1$s'")
               .formatted(self.name(), self.address(), other.address()));
     }
   }

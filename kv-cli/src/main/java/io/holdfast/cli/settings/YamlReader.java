@@ -65,10 +65,11 @@ final class YamlReader {
       new Compose(options).composeAllFromString(text).forEach(this::document);
       warnOfNoBreakSpaces(text);
     } catch (MarkedYamlEngineException e) {
-      int pasted = text.indexOf(":\u00A0");
-      if (pasted >= 0) {
+      var pasted = NO_BREAK.matcher(text);
+      if (pasted.find()) {
         throw settings.error(
-            SettingsText.lineAt(text, pasted), "a no-break space follows ':': use a plain space");
+            SettingsText.lineAt(text, pasted.start()),
+            "a no-break space follows ':': use a plain space");
       }
       throw settings.error(
           line(e.getProblemMark()),

@@ -145,6 +145,11 @@ class OrdinaryFilesTest {
             InvalidArgumentException.class,
             () -> read("a.yml", "a:\u00A01\nb: 2\n".getBytes(UTF_8)));
     assertTrue(pasted.getMessage().contains("a.yml:1: a no-break space"));
+    var narrow =
+        assertThrows(
+            InvalidArgumentException.class,
+            () -> read("a.yml", "a:\u202F1\nb: 2\n".getBytes(UTF_8)));
+    assertTrue(narrow.getMessage().contains("a.yml:1: a no-break space"));
     reads("a.json", "{\n\t\"size\": 12 // per node\n}", "{size=12}");
     reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
     reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");

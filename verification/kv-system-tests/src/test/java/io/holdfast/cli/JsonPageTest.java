@@ -117,7 +117,8 @@ class JsonPageTest {
       }
     }
     printed.put("cluster init", run("cluster", "init", "--dir", directory + "/secure", "--json"));
-    for (String line : List.of("renew", "add-app billing", "password app", "add-node kv4")) {
+    for (String line :
+        List.of("renew", "add-app billing", "password app", "add-node kv4", "replace-ca trust")) {
       var words = new ArrayList<>(List.of(("cluster " + line).split(" ", -1)));
       words.addAll(List.of("--dir", directory + "/secure", "--json"));
       printed.put("cluster " + words.get(1), run(words.toArray(String[]::new)));

@@ -77,6 +77,7 @@ paths:
     post:
       operationId: campaign
       summary: Become the leader
+      description: The returned token is the epoch of the term.
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/id'
@@ -163,7 +164,7 @@ paths:
   /v1/health:
     get:
       operationId: health
-      summary: Check that the store answers
+      summary: Check that the store answers within 2 s
       responses:
         '200': { $ref: '#/components/responses/Health' }
         default: { $ref: '#/components/responses/Error' }
@@ -238,7 +239,7 @@ components:
     id:
       name: id
       in: query
-      description: A random ID, new for each hold. A retry with the same ID takes no second hold.
+      description: A random ID, new for each hold. A retry with the same ID takes no second hold. By default the agent chooses one.
       schema: { type: string, pattern: '^[A-Za-z0-9_-]{1,64}$' }
     receipt:
       name: receipt
@@ -254,7 +255,7 @@ components:
     owner:
       name: owner
       in: query
-      description: The caller's name in status output.
+      description: The caller's name in status output. The default is agent-PID.
       schema: { type: string, minLength: 1, maxLength: 200 }
       example: billing-1
     at_most:
@@ -331,7 +332,7 @@ components:
         application/x-ndjson:
           schema: { $ref: '#/components/schemas/StreamEvent' }
     Error:
-      description: 400 bad input, 403 forbidden, 503 unavailable or at a limit.
+      description: 400 bad input, 403 forbidden, 404 or 405 no such route, 503 store unavailable, agent stopping or limit reached.
       content:
         application/json:
           schema: { $ref: '#/components/schemas/Error' }
@@ -355,7 +356,7 @@ components:
       properties:
         id: { type: string }
         token: { type: string, description: "The fencing token. Tokens compare as strings." }
-        receipt: { type: string, description: "Pass it to the release." }
+        receipt: { type: string, description: "An opaque value that identifies this grant in the store. Pass it to the release." }
         member: { type: string, description: "For a group, in place of the token." }
         ttl_ms: { type: integer, format: int64, description: "The TTL." }
         safe_ms: { type: integer, format: int64, description: "The time left when this was written, for display." }

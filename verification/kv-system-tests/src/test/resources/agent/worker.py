@@ -1,4 +1,4 @@
-"""Uses the lock of docs/guide/agent.md. With a counter's address it increments that; without, it holds on."""
+"""Uses the lock of samples/src/agent/example.py. With a counter's address it increments that; without, it holds on."""
 import http.client, multiprocessing, sys, time
 
 from example import lock

@@ -66,7 +66,7 @@ class AgentIT {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var address = freeAddress();
       Process agent = agent(node.url().orElseThrow(), address);
-      Files.writeString(directory.resolve("example.py"), example("python", address));
+      Files.writeString(directory.resolve("example.py"), sample("example.py", address));
       Files.writeString(directory.resolve("example.go"), sample("example.go", address));
       Files.writeString(directory.resolve("lock.mjs"), sample("lock.mjs", address));
       Files.writeString(directory.resolve("example.mjs"), sample("example.mjs", address));
@@ -277,7 +277,7 @@ class AgentIT {
     for (String file : List.of("worker.py", "worker.go", "worker.mjs")) {
       Files.copy(Path.of("src", "test", "resources", "agent", file), directory.resolve(file));
     }
-    Files.writeString(directory.resolve("example.py"), example("python", pythonAgent));
+    Files.writeString(directory.resolve("example.py"), sample("example.py", pythonAgent));
     Files.writeString(
         directory.resolve("example.go"),
         sample("example.go", goAgent).replace("func main()", "func example()"));

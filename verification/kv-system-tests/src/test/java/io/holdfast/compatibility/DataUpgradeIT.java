@@ -42,7 +42,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The current build opens what a released build left behind when it was killed. */
+/**
+ * The current build opens what a released build left behind when it was killed.
+ *
+ * <p>The release writes history, TTLs, leases, group members, locks, permits, partitions, job
+ * state, durable consumers, a compaction and a local copy of settings, before and after a snapshot,
+ * on one node and on three. Clients of both versions must then read the same data, all of it must
+ * keep working, and the term history, node list and log position must be read. A restore of the
+ * release's backup must give the same data and greater tokens.
+ */
 @Tag("compatibility")
 @Timeout(900)
 class DataUpgradeIT {

@@ -20,7 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No mix of versions shortens the lock delay of a released client's lease of a day. */
+/**
+ * No mix of versions shortens the lock delay of a released client's lease of a day.
+ *
+ * <p>Each version opens the restored data of the other, in snapshot formats 6 and 7. A node must
+ * refuse a format that it does not know.
+ */
 @Tag("compatibility")
 @Timeout(600)
 class RestoreUpgradeIT {

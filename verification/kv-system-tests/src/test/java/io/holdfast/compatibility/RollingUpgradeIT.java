@@ -12,7 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Upgrades a cluster node by node while released and current clients share its locks. */
+/**
+ * Upgrades a cluster node by node while released and current clients share its locks.
+ *
+ * <p>They share a mutex, a semaphore and a read-write lock, under leaders of both versions. The
+ * test fails if holders overlap, a token does not grow, a hold is lost or a client stops making
+ * progress.
+ */
 @Tag("compatibility")
 @Timeout(900)
 class RollingUpgradeIT {

@@ -35,6 +35,10 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Callers increment a row in every way that an application can. The row must equal the number of
  * commits, and every caller that waits must learn whether its own is among them.
+ *
+ * <p>A cell combines one way to take a lock with JDBC, JPA or R2DBC. A seventh of the cells run on
+ * H2. All of them run on the database of {@code -Dholdfast.jdbc} and {@code -Dholdfast.r2dbc},
+ * where the test drops its tables. {@code -Dholdfast.cells=REGEX} selects cells.
  */
 @Tag("G48")
 @Tag("G49")

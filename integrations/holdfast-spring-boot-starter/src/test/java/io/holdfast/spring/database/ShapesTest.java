@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.dao.ConcurrencyFailureException;
 
-/** Checks two rules on every {@link Shape}, with a lock and with a fence. */
+/**
+ * Checks two rules on every {@link Shape}, with a lock and with a fence.
+ *
+ * <p>Each application also runs without a lock, and each form runs first with one caller and then
+ * concurrently.
+ */
 @Tag("G48")
 @Tag("G49")
 @Tag("extended")

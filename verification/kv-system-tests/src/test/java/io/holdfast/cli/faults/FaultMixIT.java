@@ -20,6 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks the guarantees on server processes under random faults, for {@code
  * -Dholdfast.faults.seconds}.
+ *
+ * <p>Eight clients read, write and watch keys on three nodes, while the test injects each {@link
+ * Fault}. It then checks that each key's history is linearizable, no acknowledged write is lost,
+ * watches deliver in order, and the cluster has recovered.
+ *
+ * <p>{@code -Dholdfast.faults.seed} repeats a run, and {@code -Dholdfast.faults.only=KILL,WIPE}
+ * selects faults. After a violation, the data and logs stay in the directory that the first line of
+ * output names. The {@code FULL_} faults put the nodes on in-memory volumes, which need user
+ * namespaces but no root.
  */
 @Tag("G1")
 @Tag("G2")

@@ -20,18 +20,9 @@
         <include>SECURITY.md</include>
         <include>docs/**</include>
         <include>deploy/**</include>
-        <!-- What the manual links to. -->
         <include>samples/src/**</include>
         <include>samples/order-service/pom.xml</include>
         <include>samples/order-service/src/main/**</include>
-        <include>integrations/kv-shedlock/src/test/java/io/holdfast/shedlock/spring/*</include>
-        <include>verification/interop/commands.txt</include>
-        <include>build/bench-chart</include>
-        <include>kv-cli/src/dist/libexec/launcher.bash</include>
-        <include>kv-core/src/main/java/io/holdfast/kv/state/HandOvers.java</include>
-        <include>kv-locks/src/main/java/io/holdfast/locks/internal/mutex/MutexAttempt.java</include>
-        <include>build/compatibility/released-surface.txt</include>
-        <include>kv-net/src/test/java/io/holdfast/net/conformance/requirements.md</include>
       </includes>
       <excludes>
         <exclude>**/secrets/**</exclude>

@@ -19,5 +19,10 @@ test('has no link to a missing file or heading', () => {
       return !existsSync(target) || (anchor && target.endsWith('.md') && !anchors(target).includes(anchor));
     }).map(([link]) => `${name}: ${link.slice(2, -1)}`);
   });
-  assert.deepEqual(dead, [], 'correct these links, or add their files to kv-cli/src/assembly/distribution.xml');
+  assert.deepEqual(dead, [], 'correct these links, or name a file that the archive lacks without linking to it');
+});
+
+test('has no sources but the samples', () => {
+  const folders = readdirSync(home, {withFileTypes: true}).filter(entry => entry.isDirectory()).map(entry => entry.name);
+  assert.deepEqual(folders.sort(), ['bin', 'completion', 'deploy', 'docs', 'lib', 'libexec', 'licenses', 'samples']);
 });

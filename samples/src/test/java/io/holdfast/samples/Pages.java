@@ -20,9 +20,10 @@ final class Pages {
 
   private Pages() {}
 
-  /** A link to a source that the build compiles. */
+  /** A link to a source that the build compiles, or a comment for one that the archive lacks. */
   private static final Pattern SOURCE =
-      Pattern.compile("\\]\\(([\\w./-]*/src/(?:main|test)/java/[\\w/]+\\.java)\\)");
+      Pattern.compile(
+          "(?:\\]\\(|<!-- source: )([\\w./-]*/src/(?:main|test)/java/[\\w/]+\\.java)(?:\\)| -->)");
 
   /** A piece of code on a page; {@code before}: the paragraph that leads to it. */
   record Code(Path page, String before, String text) {

@@ -7,7 +7,7 @@ COPY licenses licenses
 COPY libexec libexec
 COPY lib lib
 COPY bin bin
-RUN install -d -o 10001 -g 10001 /var/lib/holdfast
+RUN install -d -o 10001 -g 10001 /var/lib/holdfast && libexec/create-class-archive
 
 ENV PATH="/opt/holdfast/bin:$PATH" HOLDFAST_DATA=/var/lib/holdfast/data
 USER 10001:10001

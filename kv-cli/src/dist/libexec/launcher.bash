@@ -7,6 +7,8 @@
 # If stdin is closed, the JVM would treat the first file it opens as stdin. Substitute a descriptor whose reads fail.
 { true 3<&0; } 2>/dev/null || exec 0>/dev/null
 
+user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+
 fail() {
   echo "holdfast: $1" >&2
   exit 7
@@ -93,24 +95,37 @@ read_memory_limit() {
   done
 }
 
+# Sets bytes to the JVM size $1, such as 512m.
+parse_size() {
+  local bits=0
+  case "$1" in
+    *[kK]) bits=10 ;;
+    *[mM]) bits=20 ;;
+    *[gG]) bits=30 ;;
+    *[tT]) bits=40 ;;
+  esac
+  bytes=$((10#${1%[kKmMgGtT]} << bits))
+}
+
 # Sets initial to an -Xms of $1 MiB, or to the user's max_heap if that is less: the JVM would refuse to start.
 size_initial_heap() {
-  local bits=0
+  local bytes
   initial="-Xms$1m"
-  case "$max_heap" in
-    '' | *[gGtT]) return 0 ;;
-    *[mM]) bits=20 ;;
-    *[kK]) bits=10 ;;
-  esac
-  ((10#${max_heap%[kKmM]} << bits >= $1 << 20)) || initial="-Xms$max_heap"
+  [ -n "$max_heap" ] || return 0
+  parse_size "$max_heap"
+  ((bytes >= $1 << 20)) || initial="-Xms$max_heap"
 }
 
 # Sets heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
+# Also sets memory to its size in bytes, or to 0 if that is unknown.
 size_heap() {
   local total_kib=0 limit
   [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
   read_memory_limit
-  if ((total_kib > 0 && total_kib <= 4 << 20)) || { [ "$limit" != max ] && ((limit / 1024 < total_kib)); }; then
+  memory=$((total_kib << 10))
+  if [ "$limit" != max ] && ((limit < memory)); then
+    memory=$limit heap_percentage=50
+  elif ((memory > 0 && memory <= 4 << 30)); then
     heap_percentage=50
   else
     heap_percentage=25
@@ -125,19 +140,29 @@ in_c_locale() {
   command -v locale >/dev/null && [ -n "$(locale charmap 2>&1 >/dev/null)" ]
 }
 
+has_aot_cache() {
+  [[ "$user_options" =~ -XX:AOT(Cache|Mode|Configuration) ]]
+}
+
 launch() {
-  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage initial max_heap=''
+  local options=(-Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra memory heap_percentage initial max_heap=''
   local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
   # The JVM refuses two collectors, so the user's choice replaces ours.
-  for extra in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
+  for extra in $user_options; do
     [[ ! "$extra" =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+[kKmMgGtT]?)$ ]] || max_heap="${BASH_REMATCH[2]}"
     [[ ! "$extra" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || g1="${BASH_REMATCH[0]}" serial="${BASH_REMATCH[0]}"
   done
   size_heap
-  [ "${1:-}" != kv ] || select_client
-  # Child processes receive these options as words, so the path must not contain spaces.
-  if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
-    options+=("-XX:SharedArchiveFile=$archive")
+  if has_aot_cache; then
+    # The cache needs the class path of its training, and excludes the options below. Its errors would go to stdout.
+    [ "$java_major" -lt 25 ] || options+=('-Xlog:aot*=off' '-Xlog:aot*=warning:stderr')
+  else
+    [ "${1:-}" != kv ] || select_client
+    options+=(-Xshare:auto)
+    # Child processes receive these options as words, so the path must not contain spaces.
+    if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
+      options+=("-XX:SharedArchiveFile=$archive")
+    fi
   fi
   if [ "$java_major" -ge 24 ]; then
     options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)

@@ -10,7 +10,9 @@ import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -24,6 +26,12 @@ import picocli.CommandLine.Parameters;
 final class WarmUpCommand implements Callable<Integer> {
   @Parameters(description = "An empty scratch directory, which is not deleted.")
   private Path directory = Path.of("");
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "DIR",
+      description = "Also run a cluster in this new directory.")
+  private @Nullable Path cluster;
 
   @Override
   public Integer call() throws Exception {
@@ -45,6 +53,9 @@ final class WarmUpCommand implements Callable<Integer> {
       Holdfast.run("kv", "put", url, "warm-up", "key", "value");
       Holdfast.run("kv", "get", url, "warm-up", "key");
       Holdfast.run("lock", url, "warm-up", "--", "true");
+    }
+    if (cluster != null) {
+      new ClusterWarmUp(cluster).run();
     }
     return ExitCode.DONE;
   }

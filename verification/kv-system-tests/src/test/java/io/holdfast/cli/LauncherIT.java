@@ -124,6 +124,22 @@ class LauncherIT {
   }
 
   @Test
+  void shouldPassAllJarsAndNoClassArchiveBesideAnAotCache() throws Exception {
+    Files.writeString(target.resolve("lib/netty-1.0.jar"), "library");
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    Files.delete(notes);
+    assertEquals(
+        0, launch(Map.of("HOLDFAST_JAVA_OPTS", "-XX:AOTCache=server.aot"), "kv").waitFor());
+    String options = Files.readString(notes);
+    assertFalse(options.contains("-Xshare") || options.contains("SharedArchiveFile"), options);
+    assertTrue(options.contains("netty-1.0.jar"), options);
+    assertTrue(options.contains("-Xlog:aot*=off -Xlog:aot*=warning:stderr"), options);
+  }
+
+  @Test
   void shouldPreferTheUsersGarbageCollector() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     assertEquals(0, launch().waitFor());

@@ -26,6 +26,22 @@ import org.springframework.core.annotation.AliasFor;
  * <p>Nested calls that share a lock run one at a time. An {@code async} method stays on the
  * caller's thread if the caller has a transaction or already holds the lock. A fenced method
  * succeeds once its own transaction has committed, even if the lock is lost at that moment.
+ *
+ * <p>An expression in the {@link #name} may refer to arguments and beans. It should yield a simple
+ * value, such as an order ID. The call fails if the expression's result is null, a set or a map, or
+ * if it includes an object that does not override {@code toString}. A list names one lock, not one
+ * per element.
+ *
+ * <p>The lock is acquired before Spring's retry and method security interceptors run. It opens no
+ * database connection and causes no flush. A nested call through {@code Locks} or {@code
+ * LockRegistry} cannot share it.
+ *
+ * <p>Each subscription to a returned {@code Mono} acquires the lock. Such a method, or one with
+ * {@code async = true}, normally starts on one of Holdfast's threads, without the caller's
+ * thread-local values, such as the security context. If a subscriber cancels a {@code Mono} that is
+ * in a transaction, the transaction rolls back after up to 1 s. Any other {@code Mono} may finish
+ * under the lock for up to {@code holdfast.lease-ttl}, and a {@code CompletionStage} always does.
+ * Losing the lock cancels a {@code Mono} or an {@code async} stage that has not begun to commit.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -307,6 +307,9 @@ public final class RemoteOptions {
     /**
      * Sets the timeout for connecting to a server.
      *
+     * <p>It covers the handshake of one connection attempt. Within this time, the first connection
+     * also retries a login that was too slow for the server.
+     *
      * @param limit the timeout; the default is 5 seconds
      * @return this builder
      * @throws InvalidArgumentException if it is not positive or exceeds one hour

@@ -73,8 +73,7 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Map<String, PendingCall> lastWrites = new ConcurrentHashMap<>();
 
   private final AtomicInteger reconnects = new AtomicInteger();
-  private final AtomicInteger denials = new AtomicInteger();
-  private volatile String lastDenied = "";
+  private final Denials denials = new Denials();
   private final WriteOrder order;
   private final Share ordinary;
 
@@ -309,13 +308,11 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private void start(PendingCall pending) {
     int before = reconnects.get();
-    int deniedBefore = denials.get();
+    Denials.Entry earlier = denials.latest();
     pending.start();
     pendingCalls.add(pending);
-    if (denials.get() != deniedBefore) {
-      // The server may have denied this call before it was registered.
-      failCallsTo(lastDenied);
-    }
+    // The server may have denied this call before it was registered.
+    earlier.forEachLater(this::failCallsTo);
     if (reconnects.get() != before) {
       // The call was not registered yet when the others were repeated.
       pending.retryAfterReconnect();
@@ -421,8 +418,7 @@ public final class Requester implements CallSender, Transport.Listener {
       return;
     }
     String subject = text.substring(from + 1, to);
-    lastDenied = subject;
-    denials.incrementAndGet();
+    denials.add(subject);
     failCallsTo(subject);
   }
 

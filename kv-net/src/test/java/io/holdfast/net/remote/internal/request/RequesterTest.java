@@ -171,6 +171,7 @@ class RequesterTest {
     Call.Attempt denied =
         left -> {
           requester.serverError("Permissions Violation for Publish to \"$HOLDFAST.API.GET.b\"");
+          requester.serverError("Permissions Violation for Publish to \"$HOLDFAST.API.GET.c\"");
           scheduler.advance(Duration.ZERO);
           return new Transport.Outgoing("$HOLDFAST.API.GET.b", Bytes.EMPTY);
         };

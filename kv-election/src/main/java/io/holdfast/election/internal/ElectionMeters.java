@@ -9,7 +9,7 @@ import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
-import io.holdfast.locks.internal.session.LossCounter;
+import io.holdfast.locks.internal.metrics.LossCounter;
 import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.Timer;
 import java.util.Map;

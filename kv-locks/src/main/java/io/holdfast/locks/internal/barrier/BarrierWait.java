@@ -6,7 +6,7 @@ import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.BarrierBrokenException;
-import io.holdfast.locks.internal.session.LockListener;
+import io.holdfast.locks.internal.metrics.LockListener;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import io.holdfast.locks.internal.session.WaitingCall;

@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.metrics.LockListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,4 +1,4 @@
-package io.holdfast.locks.internal.session;
+package io.holdfast.locks.internal.metrics;
 
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LossReason;

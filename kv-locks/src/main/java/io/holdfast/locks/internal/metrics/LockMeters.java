@@ -1,4 +1,4 @@
-package io.holdfast.locks.internal.session;
+package io.holdfast.locks.internal.metrics;
 
 import io.holdfast.kv.internal.MeterSet;
 import io.holdfast.locks.LossReason;
@@ -14,7 +14,7 @@ import java.util.function.Function;
  * Registers and updates lock and lease meters. Lock names are not tags because their number is
  * unbounded. Clients that share a registry add to the same meters. Thread-safe.
  */
-final class LockMeters implements LockListener {
+public final class LockMeters implements LockListener {
   private final Function<Outcome, Timer> acquisitions;
   private final LongTaskTimer waiters;
   private final LongTaskTimer held;
@@ -29,7 +29,7 @@ final class LockMeters implements LockListener {
   private final LongTaskTimer granted;
   private final Counter rejoins;
 
-  LockMeters(MeterRegistry registry) {
+  public LockMeters(MeterRegistry registry) {
     var meters = new MeterSet(registry);
     acquisitions =
         MeterSet.each(

@@ -1,4 +1,4 @@
-package io.holdfast.locks.internal.session;
+package io.holdfast.locks.internal.metrics;
 
 import io.holdfast.locks.LossReason;
 import java.time.Duration;

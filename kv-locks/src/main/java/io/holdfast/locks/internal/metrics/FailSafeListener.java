@@ -1,4 +1,4 @@
-package io.holdfast.locks.internal.session;
+package io.holdfast.locks.internal.metrics;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.LossReason;
@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Isolates lock operations from failures in a metrics listener. Logs the first failure. */
-final class FailSafeListener implements LockListener {
+public final class FailSafeListener implements LockListener {
   private static final Log log = Log.of(FailSafeListener.class);
 
   private final LockListener listener;
   private final AtomicBoolean failed = new AtomicBoolean();
 
-  FailSafeListener(LockListener listener) {
+  public FailSafeListener(LockListener listener) {
     this.listener = listener;
   }
 

@@ -3,6 +3,11 @@ package io.holdfast.net.jetstream.internal.consumer;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.holdfast.net.jetstream.internal.consumer.config.AckConfig;
+import io.holdfast.net.jetstream.internal.consumer.config.AckPolicy;
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfigJson;
+import io.holdfast.net.jetstream.internal.consumer.config.PullLimits;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;

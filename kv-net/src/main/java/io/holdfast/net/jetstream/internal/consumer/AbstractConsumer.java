@@ -2,6 +2,8 @@ package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
+import io.holdfast.net.jetstream.internal.consumer.feed.ConsumerFeed;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

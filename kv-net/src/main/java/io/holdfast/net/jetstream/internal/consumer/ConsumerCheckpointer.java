@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

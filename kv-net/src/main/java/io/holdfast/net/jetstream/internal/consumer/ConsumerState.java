@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.jetstream.internal.wire.Timestamps;
 import java.time.Instant;

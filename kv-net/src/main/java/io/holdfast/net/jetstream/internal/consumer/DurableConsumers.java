@@ -9,6 +9,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.RefusalMapper;

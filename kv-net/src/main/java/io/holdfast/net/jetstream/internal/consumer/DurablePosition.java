@@ -6,6 +6,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.Reply;
+import io.holdfast.net.jetstream.internal.consumer.config.AckConfig;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
+import io.holdfast.net.jetstream.internal.consumer.config.AckConfig;
+import io.holdfast.net.jetstream.internal.consumer.config.AckPolicy;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.net.jetstream.internal.consumer.config.PullLimits;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.PublishHeaders;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;

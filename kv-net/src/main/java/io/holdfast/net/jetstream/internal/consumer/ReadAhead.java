@@ -1,6 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.net.jetstream.internal.consumer.feed.ConsumerFeed;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.feed;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;

@@ -1,7 +1,8 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.config;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerFile;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
@@ -28,7 +29,7 @@ import java.util.Map;
  * @param inMemory whether the consumer is discarded on restart
  * @param echo the configuration with defaults applied, for responses
  */
-record ConsumerConfig(
+public record ConsumerConfig(
     String name,
     String deliverSubject,
     String deliverPolicy,
@@ -44,9 +45,9 @@ record ConsumerConfig(
     boolean inMemory,
     boolean durable,
     ConsumerConfigJson echo) {
-  static final String LAST_PER_SUBJECT = "last_per_subject";
-  static final String BY_START_SEQUENCE = "by_start_sequence";
-  static final String BY_START_TIME = "by_start_time";
+  public static final String LAST_PER_SUBJECT = "last_per_subject";
+  public static final String BY_START_SEQUENCE = "by_start_sequence";
+  public static final String BY_START_TIME = "by_start_time";
 
   /** Bounds the quadratic overlap check, which runs on an event loop. */
   private static final int MAX_FILTERS = 512;
@@ -73,7 +74,7 @@ record ConsumerConfig(
    *
    * @throws ApiError if the configuration is invalid or unsupported
    */
-  static ConsumerConfig read(StreamName stream, String name, JsonFields config) {
+  public static ConsumerConfig read(StreamName stream, String name, JsonFields config) {
     refuseUnsupported(config);
     checkTypes(config);
     String deliverSubject = config.textOrEmpty("deliver_subject");
@@ -265,21 +266,21 @@ record ConsumerConfig(
   }
 
   /** Returns the name that a configuration gives, possibly empty. */
-  static String nameIn(JsonFields config) {
+  public static String nameIn(JsonFields config) {
     return config.textOrEmpty(config.textOrEmpty("name").isEmpty() ? "durable_name" : "name");
   }
 
   /** Returns whether the consumer belongs in the node's {@link ConsumerFile}. */
-  boolean savedInFile() {
+  public boolean savedInFile() {
     return !inMemory && !durable;
   }
 
-  boolean isPull() {
+  public boolean isPull() {
     return deliverSubject.isEmpty();
   }
 
   /** Converts the subject filters to key filters. Returns an empty list if no key can match. */
-  List<String> keyFilters(StreamName stream) {
+  public List<String> keyFilters(StreamName stream) {
     if (filters.isEmpty()) {
       return List.of(">");
     }

@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.config;
 
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.json.JsonFields;
@@ -15,16 +15,16 @@ import java.util.List;
  * @param maxDeliver the maximum number of deliveries per message, or -1 for no limit
  * @param maxPending the number of unacknowledged messages at which new deliveries pause
  */
-record AckConfig(
+public record AckConfig(
     AckPolicy policy, Duration ackWait, List<Duration> backoff, long maxDeliver, int maxPending) {
   /** Caps the requested limit, because each pending message uses server memory. */
-  static final int MAX_PENDING = 65_536;
+  public static final int MAX_PENDING = 65_536;
 
   static final int DEFAULT_PENDING = 1_000;
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
 
   /** Parses the settings from a consumer configuration. */
-  static AckConfig read(JsonFields config) {
+  public static AckConfig read(JsonFields config) {
     String name = config.textOrEmpty("ack_policy");
     AckPolicy policy = name.isEmpty() ? AckPolicy.NONE : AckPolicy.named(name);
     if (policy == null) {
@@ -70,14 +70,14 @@ record AckConfig(
   }
 
   /** Returns the acknowledgement timeout for the given delivery, counted from 1. */
-  long waitNanos(int delivery) {
+  public long waitNanos(int delivery) {
     return backoff.isEmpty()
         ? ackWait.toNanos()
         : backoff.get(Math.min(delivery, backoff.size()) - 1).toNanos();
   }
 
   /** Returns whether a message may be redelivered after this many deliveries. */
-  boolean allowsMoreThan(int deliveries) {
+  public boolean allowsMoreThan(int deliveries) {
     return maxDeliver < 0 || deliveries < maxDeliver;
   }
 }

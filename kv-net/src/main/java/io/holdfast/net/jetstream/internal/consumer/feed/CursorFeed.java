@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.feed;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
@@ -46,7 +46,7 @@ public final class CursorFeed implements ConsumerFeed {
   }
 
   /** Creates a suspended feed that resumes after {@code position} on its first read. */
-  static CursorFeed suspended(
+  public static CursorFeed suspended(
       BucketView bucket, List<String> filters, long position, long newestOnlyUpTo, Runnable ready) {
     return new CursorFeed(bucket, filters, position, newestOnlyUpTo, ready);
   }

@@ -1,10 +1,10 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.config;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** How a consumer's messages must be acknowledged. */
-enum AckPolicy {
+public enum AckPolicy {
   /** No acknowledgements are expected. */
   NONE,
   /** Each message is acknowledged individually. */

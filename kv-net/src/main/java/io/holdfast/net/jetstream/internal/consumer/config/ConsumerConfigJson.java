@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.config;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
@@ -11,14 +11,14 @@ import java.util.Map;
  * A consumer's configuration as returned in responses. Stored as JSON, a third of the size of a
  * map, because there may be thousands of consumers. Immutable.
  */
-final class ConsumerConfigJson {
+public final class ConsumerConfigJson {
   private final Bytes json;
 
   private ConsumerConfigJson(Bytes json) {
     this.json = json;
   }
 
-  static ConsumerConfigJson of(Map<String, Object> fields) {
+  public static ConsumerConfigJson of(Map<String, Object> fields) {
     try {
       return new ConsumerConfigJson(Bytes.wrap(JSON.std.asBytes(fields)));
     } catch (IOException e) {
@@ -26,16 +26,16 @@ final class ConsumerConfigJson {
     }
   }
 
-  Bytes json() {
+  public Bytes json() {
     return json;
   }
 
-  Map<String, Object> fields() {
+  public Map<String, Object> fields() {
     return RequestBody.parse(json).toMap();
   }
 
   /** Compares the configurations, ignoring field order. */
-  boolean equalTo(ConsumerConfigJson other) {
+  public boolean equalTo(ConsumerConfigJson other) {
     return json.equals(other.json) || fields().equals(other.fields());
   }
 }

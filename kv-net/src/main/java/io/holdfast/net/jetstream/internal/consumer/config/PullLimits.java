@@ -1,4 +1,4 @@
-package io.holdfast.net.jetstream.internal.consumer;
+package io.holdfast.net.jetstream.internal.consumer.config;
 
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.json.JsonFields;
@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param maxExpires the maximum wait per request, or zero for no limit
  * @param maxBytes the maximum bytes per request, or 0 for no limit
  */
-record PullLimits(int maxWaiting, long maxBatch, Duration maxExpires, long maxBytes) {
+public record PullLimits(int maxWaiting, long maxBatch, Duration maxExpires, long maxBytes) {
   static final int DEFAULT_WAITING = 512;
   private static final int MAX_WAITING = 4_096;
 

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A group of commands, run in this process against a server of their own, and what they print.
- * There can be one at a time, since a process has one standard output.
+ * Runs a group of commands in this process against their own server, and captures their output.
+ * Only one instance may exist at a time, because it replaces standard output.
  */
 public final class CommandsOnAServer implements AutoCloseable {
-  /** Such as the name of a constant, which is for programs. */
+  /** Matches text that is not meant for users, such as the name of a constant. */
   private static final Pattern CODE_WORD = Pattern.compile("[A-Z]+_[A-Z]+");
 
   private final String group;
@@ -29,7 +29,7 @@ public final class CommandsOnAServer implements AutoCloseable {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final HoldfastNode node = HoldfastNode.builder().memory().listen(0).http(0).start();
 
-  /** Those of {@code group}, such as {@code kv}. */
+  /** Runs the commands of {@code group}, such as {@code kv}. */
   public CommandsOnAServer(String group) {
     this.group = group;
     System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
@@ -46,12 +46,12 @@ public final class CommandsOnAServer implements AutoCloseable {
     return node.store();
   }
 
-  /** Where clients find it. */
+  /** Returns the server's URL. */
   public String url() {
     return node.url().orElseThrow();
   }
 
-  /** The exit code; what is printed stays for {@link #printed}. */
+  /** Returns the exit code, and keeps the output for {@link #printed}. */
   public int run(String... arguments) {
     out.reset();
     err.reset();
@@ -73,7 +73,7 @@ public final class CommandsOnAServer implements AutoCloseable {
     return printed();
   }
 
-  /** Runs a command that has to end with {@code expected} and to say {@code named}. */
+  /** Runs a command that must exit with {@code expected} and print {@code named}. */
   public void refused(int expected, String named, String... arguments) {
     int status = run(arguments);
     String said = err.toString(StandardCharsets.UTF_8);

@@ -94,7 +94,7 @@ class KvCommandTest {
     assertEquals("", done("get", "b", "empty", "--raw"));
   }
 
-  /** As NATS does, so that whoever watches hears of it. */
+  /** As in NATS, so that watchers are notified. */
   @Test
   void shouldWriteADeleteMarkerEvenIfTheKeyIsMissing() {
     done("add", "b");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the help and the usage errors, without a server. */
-@Timeout(30) // A server that is not refused would run on.
+@Timeout(30) // A server that is not refused would keep running.
 @Tag("extended")
 class UsageTest {
   private final PrintStream realOut = System.out;

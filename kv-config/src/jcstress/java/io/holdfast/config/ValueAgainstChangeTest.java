@@ -38,7 +38,7 @@ public class ValueAgainstChangeTest {
     view = ConfigView.on(bucket, ConfigOptions.on(new AtOnce()).keys("k"));
   }
 
-  /** Runs everything on the thread that asks, but for the checks, which come much later. */
+  /** Runs tasks on the calling thread, except for the periodic checks, which are due much later. */
   private static final class AtOnce implements Scheduler {
     private final Scheduler threads = new CallingThreads();
 

@@ -55,7 +55,7 @@ class CachedBucketTest {
     return entry.value().utf8();
   }
 
-  /** How often memory had the answer. */
+  /** Returns the number of cache hits. */
   private double hits() {
     return meters.get("cache.gets").tag("result", "hit").functionCounter().count();
   }
@@ -103,7 +103,7 @@ class CachedBucketTest {
     }
   }
 
-  /** Its answer is on the way while the key changes. */
+  /** The key changes while the reply is in flight. */
   @Test
   void shouldNotCacheAValueThatChangedWhileBeingRead() {
     put("1");
@@ -132,7 +132,7 @@ class CachedBucketTest {
     settle();
     assertEquals(Optional.of("1"), read());
 
-    // No marker tells of the expiry.
+    // The expiry leaves no marker.
     time.advance(Duration.ofSeconds(61));
 
     assertEquals(Optional.empty(), read());

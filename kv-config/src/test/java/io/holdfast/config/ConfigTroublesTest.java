@@ -27,7 +27,7 @@ class ConfigTroublesTest {
     // Reported for another library: notifications stop after a day.
     // https://github.com/alibaba/nacos/issues/13482
     var world = SimulatedWorld.of(8);
-    // Messages take a moment, or clients would ask without end in no time.
+    // Without latency, clients would retry forever while virtual time stands still.
     world.faults(FaultPlan.HARSH.withoutLosses());
     var settings = new SettingsWriter(world);
     var client = world.client("service");

@@ -44,7 +44,7 @@ class ConfigViewTest {
     return ConfigView.on(bucket, world.options().keys(keys));
   }
 
-  /** No marker tells of the expiry, and each listing is overtaken by what the watch tells. */
+  /** The expiry leaves no marker, and watch events overtake each listing. */
   @Test
   void shouldRemoveAnExpiredKeyWhileOtherKeysKeepChanging() {
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofMillis(50), world.time);
@@ -350,7 +350,7 @@ class ConfigViewTest {
     assertEquals(ConfigView.State.CLOSED, view.state());
   }
 
-  /** As in a try block that has the scheduler, then the view. */
+  /** As in a try-with-resources block that opens the scheduler and then the view. */
   @Test
   void shouldNotUseTheSchedulerAfterClose() {
     var threads = new ClosedLater();
@@ -368,7 +368,7 @@ class ConfigViewTest {
     assertTrue(loading.readyAsync(Duration.ZERO).toCompletableFuture().isCompletedExceptionally());
   }
 
-  /** Time and threads of the test until they are closed. Confined to the test's thread. */
+  /** The test's scheduler, which can be closed. Confined to the test's thread. */
   private final class ClosedLater implements Scheduler {
     private boolean closed;
     private int refused;

@@ -13,7 +13,7 @@ import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** A bucket in memory and virtual time, with words for what tests do to them. */
+/** An in-memory bucket in virtual time, with helpers for tests. */
 final class ConfigWorld {
   static final String BUCKET = "settings";
 
@@ -26,7 +26,7 @@ final class ConfigWorld {
     return VirtualTime.await(time, stage, Duration.ofMinutes(1));
   }
 
-  /** Lets everybody hear what happened. */
+  /** Delivers all pending events. */
   void settle() {
     time.advance(Duration.ofMillis(10));
   }
@@ -56,7 +56,7 @@ final class ConfigWorld {
     return ConfigOptions.on(time);
   }
 
-  /** A view that knows the bucket. */
+  /** Returns a view that has loaded the bucket. */
   ConfigView view() {
     return ready(ConfigView.on(bucket, options()));
   }

@@ -49,7 +49,7 @@ class FleetTest {
         + fleet.revision();
   }
 
-  /** As a command that is over at once. */
+  /** Like a command that exits immediately. */
   @Test
   void shouldWriteNothingForAnInstanceThatIsClosedBeforeItsFirstReport() {
     settings.write("limit", "7");

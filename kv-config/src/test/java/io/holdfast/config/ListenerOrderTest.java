@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ListenerOrderTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Calls listeners while the change is still being told, as a quick thread would. */
+  /** Calls listeners while the change is still being published, as a fast thread would. */
   private record AtOnce(Scheduler timers) implements Scheduler {
     @Override
     public Clock clock() {

@@ -76,7 +76,7 @@ class ListenersTest {
     assertEquals(List.of("told", "told"), heard);
   }
 
-  /** Whoever hears of one change finds the others of the same transaction made. */
+  /** A listener for one change also sees the other changes of the same transaction. */
   @Test
   void shouldNotNotifyBeforeAllValuesAreUpdated() {
     var first = view.value("first", 0);

@@ -1,6 +1,6 @@
 package io.holdfast.config;
 
-/** Two numbers that are written in one transaction, so always equal: half of one is refused. */
+/** Two numbers that one transaction writes, so they are always equal. Unequal ones are rejected. */
 record Pair(int left, int right) {
   Pair {
     if (left != right) {

@@ -222,7 +222,7 @@ class RecordTest {
         List.of(new Pool(1, Duration.ofSeconds(1)), new Pool(2, Duration.ofSeconds(2))), seen);
   }
 
-  /** Absent is not unknown: a key that is not there, and a store that was not asked. */
+  /** A missing key differs from a key that has not been read yet. */
   @Test
   void shouldDistinguishMissingKeysFromKeysNotYetLoaded() {
     // Reported for another library: an outage looks like a missing key.

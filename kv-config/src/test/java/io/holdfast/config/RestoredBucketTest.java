@@ -72,7 +72,7 @@ class RestoredBucketTest {
     int asked = listings.given();
     assertTrue(world.time.runUntil(() -> listings.given() > asked, Duration.ofMinutes(1)));
 
-    // What was asked for just now still has what is lost.
+    // The read that was just started still returns the lost data.
     there = older;
     resync.run();
     world.time.advance(TRAVEL.multipliedBy(4));

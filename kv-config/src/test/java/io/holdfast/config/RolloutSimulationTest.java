@@ -80,7 +80,7 @@ class RolloutSimulationTest {
     return canary.seen.size();
   }
 
-  /** An instance, and what it was told. */
+  /** An instance and its notifications. */
   private static final class Follower {
     final ConfigView view;
     final ConfigValue<Pair> pair;

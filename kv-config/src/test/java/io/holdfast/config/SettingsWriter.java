@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Who writes the settings of a simulated world, past every fault of its network. */
+/** Writes the settings of a simulated world, bypassing its network faults. */
 final class SettingsWriter {
   static final String BUCKET = "settings";
 
@@ -40,7 +40,7 @@ final class SettingsWriter {
     done(edit::commitAsync);
   }
 
-  /** What {@code step} completes with, which a log without a leader refuses for a while. */
+  /** Returns the result of {@code step}, retrying while the log has no leader. */
   <T> T done(Supplier<CompletionStage<T>> step) {
     for (int attempt = 1; ; attempt++) {
       try {

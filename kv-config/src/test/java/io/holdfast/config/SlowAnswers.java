@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A bucket that does everything at once, but whose answers to one kind of question travel. */
+/** A bucket that applies calls at once, but delays the replies of one method. */
 final class SlowAnswers {
   private final Scheduler time;
   private final Duration travel;
   private final Bucket bucket;
   private int given;
 
-  /** Those of {@code method} take {@code travel}. */
+  /** Delays the replies of {@code method} by {@code travel}. */
   SlowAnswers(Bucket of, String method, Duration travel, Scheduler time) {
     this.time = time;
     this.travel = travel;
@@ -44,7 +44,7 @@ final class SlowAnswers {
     return bucket;
   }
 
-  /** How many such answers there were. */
+  /** Returns the number of delayed replies. */
   int given() {
     return given;
   }

@@ -49,7 +49,7 @@ class StartTest {
     return ConfigOptions.on(world.time()).localCopy(file).checkInterval(Duration.ofSeconds(1));
   }
 
-  /** As a service connects that has no connection yet. */
+  /** Opens a view as a starting service does, before it has a connection. */
   private ConfigView start() {
     return ConfigView.connecting(client::store, BUCKET, options());
   }
@@ -155,7 +155,7 @@ class StartTest {
     }
   }
 
-  /** Such as one that ends before it comes to that, or has no use for the value this time. */
+  /** For example, a run that exits before it reads the value, or does not need it. */
   @Test
   void shouldPreserveTheLastValidValueAcrossARestartThatNeverReadsIt() {
     settings.write("limit", "16");
@@ -216,13 +216,13 @@ class StartTest {
     view.close();
   }
 
-  /** As languages do that know no checked exceptions. */
-  @SuppressWarnings("unchecked") // Nothing is cast where it runs.
+  /** Throws a checked exception undeclared, as other JVM languages can. */
+  @SuppressWarnings("unchecked") // The cast is erased at run time.
   private static <E extends Throwable> void throwUnchecked(Throwable any) throws E {
     throw (E) any;
   }
 
-  /** A fleet that lost its store at one moment. */
+  /** All instances lose their store at the same moment. */
   @Test
   void shouldJitterItsRetries() {
     assertNotEquals(pausesBetweenTries(), pausesBetweenTries());

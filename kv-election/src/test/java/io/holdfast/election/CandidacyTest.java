@@ -40,7 +40,7 @@ class CandidacyTest {
   private final Candidate alice = new Candidate("alice");
   private final Candidate bob = new Candidate("bob");
 
-  /** Notes who is told what. */
+  /** Records each candidate's notifications. */
   private final class Candidate implements TermListener {
     final String name;
     final ClientScheduler scheduler;
@@ -310,7 +310,7 @@ class CandidacyTest {
     get(store.deleteBucketAsync(Elections.BUCKET));
     pass(TTL.multipliedBy(3));
 
-    // As with every lock that is taken away by hand, the other may be elected before she hears.
+    // As with any eviction, the successor may be elected before the old leader is notified.
     assertEquals(Set.of("alice leads", "alice Lost", "bob leads"), Set.copyOf(heard));
     assertEquals(Optional.of("bob"), leader());
   }

@@ -40,7 +40,7 @@ class ElectionMetersTest {
   private final Elections others = Elections.on(store, options("other"));
   private final Election election = elections.election("scheduler");
 
-  /** Lets a test do something at the moment when a term is noted. */
+  /** Runs an action at the moment when a term is recorded. */
   private final class HookedRegistry extends SimpleMeterRegistry {
     @Override
     protected LongTaskTimer newLongTaskTimer(Meter.Id id, DistributionStatisticConfig config) {
@@ -289,7 +289,7 @@ class ElectionMetersTest {
   @Test
   void shouldRemoveItsGaugesOnClose() {
     get(election.campaignAsync(Bytes.utf8("m")));
-    // Closing waits in real time, so virtual time has to have made it unnecessary to wait.
+    // Closing waits in real time, so the work must already have finished in virtual time.
     get(elections.drainAsync(Duration.ZERO));
     elections.close();
 

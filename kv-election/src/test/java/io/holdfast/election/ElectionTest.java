@@ -80,7 +80,7 @@ class ElectionTest {
     }
   }
 
-  /** Or there would be one leader for each way to open them. */
+  /** Otherwise each way of opening them would have its own leader. */
   @Test
   void shouldUseTheSameDefaultBucketForEveryFactoryMethod() throws InterruptedException {
     try (var shared = InMemoryStore.open();
@@ -225,7 +225,8 @@ class ElectionTest {
   }
 
   /**
-   * While the observer is away its watch ends and markers of another office age: it lists again.
+   * While the observer is disconnected, its watch ends and another election's markers expire, so it
+   * lists again.
    */
   @Test
   void shouldNotRepeatAnEpochWhenAnObserverResyncs() {

@@ -52,7 +52,7 @@ class InterruptedCampaignTest {
     }
   }
 
-  /** Waits, within the test's time limit, until so many wait for the office. */
+  /** Waits until that many candidates are queued. The test's timeout bounds the wait. */
   private static void await(Locks offices, int waiting) throws InterruptedException {
     while (offices.status("scheduler").waiters().size() != waiting) {
       Thread.onSpinWait();

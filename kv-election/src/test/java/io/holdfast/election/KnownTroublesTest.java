@@ -108,7 +108,7 @@ class KnownTroublesTest {
     }
   }
 
-  /** The process still holds the office then, and only cannot tell for a moment. */
+  /** The process is still the leader, but briefly cannot confirm it. */
   @ParameterizedTest
   @EnumSource
   void shouldRestartTheLeaderTaskAfterAWallClockJumpRevokesLeadership(RunPolicy.Then whenReturned) {
@@ -198,7 +198,7 @@ class KnownTroublesTest {
     var first = alice.startCandidacy();
     var second = bob.startCandidacy();
 
-    // Messages take a moment, or clients would ask without end in no time.
+    // Without latency, clients would retry forever while virtual time stands still.
     world.faults(FaultPlan.HARSH.withoutLosses());
     world.server().restart(Duration.ofMinutes(10));
     pass(Duration.ofMinutes(10));

@@ -25,7 +25,7 @@ class ManyElectionsTest {
           LocksOptions.on(time.client("one")).bucket(Elections.BUCKET).owner("one"));
   private final List<CompletableFuture<Leadership>> terms = new ArrayList<>();
 
-  /** What the store keeps of them counts, too, since it is in the same heap here. */
+  /** The store's data counts too, because it shares this heap. */
   @Test
   void shouldUseLittleMemoryPerElection() {
     lead("first", 100);

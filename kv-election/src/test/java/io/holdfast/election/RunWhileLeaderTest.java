@@ -55,7 +55,7 @@ class RunWhileLeaderTest {
     return election.runWhileLeader(Bytes.utf8("a:1"), task, policy);
   }
 
-  /** Says that it runs until it is interrupted. */
+  /** Signals that it has started, and runs until it is interrupted. */
   private void untilInterrupted(Leadership term) {
     events.add("runs");
     try {
@@ -226,7 +226,7 @@ class RunWhileLeaderTest {
 
   @Test
   void shouldInterruptTheTaskWhenTheTermIsLost() throws Exception {
-    // It notices with the next renewal, which is not to keep this test waiting.
+    // It notices at the next renewal, so that must come soon.
     try (var brisk = elections(Duration.ofSeconds(1))) {
       brisk.election("office").runWhileLeader(Bytes.utf8("a:1"), this::untilInterrupted);
       expect("runs");

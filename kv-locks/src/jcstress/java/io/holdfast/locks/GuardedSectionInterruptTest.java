@@ -50,7 +50,7 @@ public class GuardedSectionInterruptTest {
     client.closeAsync();
   }
 
-  /** Runs after both, on the thread of either: the worker is asked, whoever asks. */
+  /** Runs after both actors, on the thread of either, and always checks the worker. */
   @Arbiter
   public void left(ZL_Result result) {
     result.r1 = worker.isInterrupted();

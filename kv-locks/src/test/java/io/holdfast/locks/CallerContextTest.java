@@ -16,7 +16,7 @@ class CallerContextTest {
   private final LockWorld world = new LockWorld(9);
   private final Link link = new Link(world.store, world.time);
 
-  /** What a thread carries, as a trace. */
+  /** A thread-local value, such as a trace. */
   private final ThreadLocal<String> trace = ThreadLocal.withInitial(() -> "none");
 
   private final Locks locks =
@@ -103,7 +103,7 @@ class CallerContextTest {
             .context(wrapper));
   }
 
-  /** As one that asks for the present request of a web framework. */
+  /** Like a context that needs the current request of a web framework. */
   @Test
   void shouldCallTheContextWrapperOnlyWhenTheLockIsRequested() {
     boolean[] asking = {true};

@@ -21,7 +21,7 @@ class ClosedClientTest {
       new LockClient(
           alice.link.store(), LocksOptions.on(alice.scheduler).leaseTtl(TTL), this::endThreads);
 
-  /** As a pool that is shut down: what was handed over runs, and no timer after it. */
+  /** Like a pool after shutdown: submitted tasks still run, but no timers do. */
   private void endThreads() {
     world.time.schedule(Duration.ofMillis(1), alice.scheduler::kill);
   }
@@ -53,7 +53,7 @@ class ClosedClientTest {
     world.get(closed);
   }
 
-  /** A worker that outlives its client is to stop, not to try again. */
+  /** A worker that outlives its client must stop rather than retry. */
   @Test
   void shouldFailHoldOperationsWithLockLostAfterClose() {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));

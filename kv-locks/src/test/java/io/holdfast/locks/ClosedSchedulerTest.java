@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that no call hangs if the application closes the scheduler before its locks. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class ClosedSchedulerTest {
-  /** Far beyond what handing an answer over takes; shorter than the test's own bound. */
+  /** Much longer than the delivery of a reply, and shorter than the test's timeout. */
   private static final int LONG_SECONDS = 20;
 
   @Test

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Somebody has written to a lock's key by hand. */
+/** Tests locks whose keys were written by hand. */
 class ForeignValueTest {
   private final LockWorld world = new LockWorld(7);
   private final LockWorld.Peer alice = world.peer("alice");
@@ -53,7 +53,7 @@ class ForeignValueTest {
     assertEquals(Grip.HELD, holder().grip());
   }
 
-  /** As after a restore: it says what a ticket says, but no lease ever ends it. */
+  /** As after a restore: it has a ticket's content, but no lease that would end it. */
   @Test
   void shouldSkipAManuallyCopiedWaiterEntryInTheQueue() {
     var held = alice.acquire("a");

@@ -71,7 +71,7 @@ class GuardedBucketTest {
     assertEquals(Optional.empty(), balance());
   }
 
-  /** There another lock is held at the very revision that this one was granted at. */
+  /** In that bucket, another lock is held at exactly this lock's revision. */
   @Test
   void shouldWriteNothingWhenTheBucketIsRecreatedJustBeforeTheWrite() {
     var held = alice.acquire("a");
@@ -101,7 +101,7 @@ class GuardedBucketTest {
     assertInstanceOf(Result.Committed.class, commit(bucket, held));
   }
 
-  /** It is held all the while, so nobody is told that it was lost. */
+  /** It is held throughout, so no loss is reported. */
   @Test
   void shouldFailWhenTheLockValueChangesOnEveryAttempt() {
     var held = alice.acquire("a");
@@ -163,7 +163,7 @@ class GuardedBucketTest {
     return world.get(world.bucket().getAsync("balance")).map(entry -> entry.value().utf8());
   }
 
-  /** {@code bucket}, where {@code event} happens right before the first transaction. */
+  /** Wraps {@code bucket} to run {@code event} just before the first transaction. */
   private static Bucket before(Bucket bucket, Supplier<CompletionStage<?>> event) {
     return before(bucket, 1, event);
   }

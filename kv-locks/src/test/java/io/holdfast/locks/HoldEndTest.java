@@ -129,7 +129,7 @@ class HoldEndTest {
   }
 
   @Test
-  void shouldTellStateListenersOfARelease() {
+  void shouldNotifyStateListenersOfARelease() {
     var held = alice.acquire("a");
     var states = new ArrayList<HoldState>();
     held.onState(states::add);

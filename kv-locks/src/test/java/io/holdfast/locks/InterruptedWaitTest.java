@@ -48,7 +48,7 @@ class InterruptedWaitTest {
         itsStore, LocksOptions.on(threads).leaseTtl(TTL).random(new SplittableRandom(seed)));
   }
 
-  /** Everything that waits for others, who hold all that is called "a". */
+  /** Every call that can wait. Other clients hold all locks named "a". */
   enum Wait {
     MUTEX(locks -> locks.mutex("a").acquire(LONG)),
     MUTEX_TRY(locks -> locks.mutex("a").tryAcquire(LONG)),
@@ -89,7 +89,7 @@ class InterruptedWaitTest {
     Eventually.until(LONG, "the same keys as before", () -> standing().equals(before));
   }
 
-  /** The keys of all holders and waiters that the store names. */
+  /** Returns the stored keys of all holders and waiters. */
   private List<String> standing() throws InterruptedException {
     return store.bucket("locks").keys().items().stream()
         .filter(key -> !key.startsWith("lease."))

@@ -33,10 +33,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.ThrowingSupplier;
 
-/**
- * One client's way to a store, which a test can cut or make lose what it carries. Used by one
- * thread.
- */
+/** One client's connection to a store, which a test can cut or make lossy. Used by one thread. */
 public final class Link {
   /** What may happen to a request. */
   enum Fault {
@@ -137,7 +134,7 @@ public final class Link {
     losingRenewals = true;
   }
 
-  /** Lets what comes from now on through again. */
+  /** Lets later requests and events through again. */
   void heal() {
     cut = false;
   }
@@ -186,21 +183,21 @@ public final class Link {
     return openWatches.size();
   }
 
-  /** Accepts what writes a value to a key that has {@code part} in it. */
+  /** Matches a write to a key that contains {@code part}. */
   static Predicate<Transaction> puts(String part) {
     return transaction ->
         transaction.operations().stream()
             .anyMatch(each -> each instanceof Operation.Put && each.key().contains(part));
   }
 
-  /** Accepts what removes a key that has {@code part} in it, or hands it over. */
+  /** Matches a removal or hand-over of a key that contains {@code part}. */
   static Predicate<Transaction> removes(String part) {
     return transaction ->
         transaction.operations().stream()
             .anyMatch(each -> !(each instanceof Operation.Put) && each.key().contains(part));
   }
 
-  /** The next transaction that {@code which} accepts meets {@code fault}. */
+  /** Injects {@code fault} into the next transaction that {@code which} matches. */
   void plan(Predicate<Transaction> which, Fault fault) {
     planned.add(new Planned(which, fault));
   }

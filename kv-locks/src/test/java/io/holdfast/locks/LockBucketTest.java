@@ -78,7 +78,7 @@ class LockBucketTest {
     assertTrue(world.peer("bob").acquire("a").held());
   }
 
-  /** A ticket left behind could still be granted, to somebody who does not wait any more. */
+  /** A leftover ticket could still be granted to a caller that no longer waits. */
   @Test
   void shouldDequeueACancelledWaiterEvenIfTheBucketDeniesPurges() {
     alice.acquire("a");

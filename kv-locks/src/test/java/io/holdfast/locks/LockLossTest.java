@@ -59,7 +59,8 @@ class LockLossTest {
   }
 
   /**
-   * The store has heard of renewals whose answers were lost, so it would keep the lease for long.
+   * The store received renewals whose replies were lost, so it would keep the lease for a long
+   * time.
    */
   @Test
   void shouldWaitForTheSafetyMarginBeforeGrantingALostLock() {
@@ -319,7 +320,7 @@ class LockLossTest {
     assertFalse(world.get(bob.locks.evictAsync("a", holder)), "that holder is gone");
   }
 
-  /** It has not begun to watch by then. */
+  /** Its watch has not started yet. */
   @Test
   void shouldReportAnEvictionThatImmediatelyFollowsTheGrant() {
     var held = alice.acquire("a");
@@ -509,7 +510,7 @@ class LockLossTest {
         loss.toString());
   }
 
-  /** Its lease goes on, which tells nothing of the lock. */
+  /** Its lease is still alive, which proves nothing about the lock. */
   @Test
   void shouldRecordNoHandOverDelayForAnEvictedLock() {
     var held = alice.acquire("a");

@@ -137,7 +137,7 @@ class LockMetersTest {
     assertEquals(0, active("holdfast.lock.waiters"));
   }
 
-  /** A meter is no reason to lose a grant that is in the store, nor to keep a loss to itself. */
+  /** A failing meter must neither lose a stored grant nor suppress a loss notification. */
   @Test
   void shouldGrantAndReleaseAlthoughTheRegistryThrows() {
     checkWithMetersThat(
@@ -146,7 +146,7 @@ class LockMetersTest {
         });
   }
 
-  /** As where the registry was compiled against another version of Micrometer. */
+  /** As if the registry had been compiled against another version of Micrometer. */
   @Test
   void shouldGrantAndReleaseWhenTheRegistryThrowsALinkageError() {
     checkWithMetersThat(
@@ -177,7 +177,7 @@ class LockMetersTest {
     assertTrue(heard.toCompletableFuture().isDone());
   }
 
-  /** One whose meters fail when they are used. */
+  /** A registry whose meters fail when they are used. */
   private static final class FailingRegistry extends SimpleMeterRegistry {
     private final Runnable fail;
 

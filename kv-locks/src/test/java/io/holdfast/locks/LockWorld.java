@@ -55,7 +55,7 @@ public final class LockWorld {
       return locks.mutex(lock).acquireAsync(LONG);
     }
 
-    /** Asks for the lock, and stands in line once this returns. */
+    /** Requests the lock, and returns once the request is queued. */
     CompletableFuture<MutexHandle> queue(String lock) {
       var asked = ask(lock);
       settle();
@@ -71,17 +71,17 @@ public final class LockWorld {
     return new Peer(name);
   }
 
-  /** Lets everything that is due happen. */
+  /** Runs all tasks that are due. */
   public void settle() {
     time.advance(Duration.ofMillis(1));
   }
 
-  /** Runs until {@code stage} is complete; its value. */
+  /** Runs until {@code stage} completes, and returns its value. */
   public <T> T get(CompletionStage<T> stage) {
     return VirtualTime.await(time, stage, BOUND);
   }
 
-  /** Runs until {@code stage} has failed; its error. */
+  /** Runs until {@code stage} fails, and returns its error. */
   Throwable failure(CompletionStage<?> stage) {
     return assertThrows(CompletionException.class, () -> get(stage)).getCause();
   }

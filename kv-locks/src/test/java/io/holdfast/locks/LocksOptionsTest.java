@@ -37,7 +37,7 @@ class LocksOptionsTest {
     assertEquals(1, source.mostAtOnce.get());
   }
 
-  /** A seed tells what will happen. */
+  /** A seed makes the results reproducible. */
   @Test
   void shouldReturnTheNumbersOfTheConfiguredRandomGenerator() {
     RandomGenerator random = options.random(new Random(7)).random();
@@ -47,7 +47,7 @@ class LocksOptionsTest {
     assertEquals(same.nextDouble(), random.nextDouble());
   }
 
-  /** Whose first caller stays until it may leave. */
+  /** Blocks its first caller until the test releases it. */
   private static final class SlowSource implements RandomGenerator {
     private final CountDownLatch entered = new CountDownLatch(1);
     private final CountDownLatch leave = new CountDownLatch(1);

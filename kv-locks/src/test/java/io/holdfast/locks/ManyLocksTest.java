@@ -16,14 +16,14 @@ class ManyLocksTest {
   private static final int LOCKS = 10_000;
   private static final long BYTES_EACH = 2 * 1024;
 
-  /** What the heap may differ by between two looks. */
+  /** The allowed difference between two heap measurements. */
   private static final long NOISE_BYTES = 1024 * 1024;
 
   private final LockWorld world = new LockWorld(1);
   private final LockWorld.Peer peer = world.peer("peer");
   private final List<MutexHandle> held = new ArrayList<>();
 
-  /** What the store keeps of them counts, too, since it is in the same heap here. */
+  /** The store's data counts too, because it shares this heap. */
   @Test
   void shouldUseLittleMemoryPerLock() {
     // Reported for another library: locks with different names interfere.
@@ -74,7 +74,7 @@ class ManyLocksTest {
       world.time.advance(Duration.ofMillis(10));
       peer.link.writes().clear();
     }
-    world.time.advance(Duration.ofMinutes(10)); // What is left for late requests goes meanwhile.
+    world.time.advance(Duration.ofMinutes(10)); // The markers for late requests expire meanwhile.
   }
 
   private void hold(String prefix, int count) {

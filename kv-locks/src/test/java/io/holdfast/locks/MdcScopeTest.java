@@ -17,7 +17,7 @@ import org.slf4j.MDC;
 import org.slf4j.helpers.BasicMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 
-@SuppressWarnings("LockNotBeforeTry") // in which order they are unlocked is what this is about
+@SuppressWarnings("LockNotBeforeTry") // the order of the unlocks is under test
 class MdcScopeTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final MDCAdapter USUAL = MDC.getMDCAdapter();

@@ -501,7 +501,7 @@ class MutexTest {
     assertEquals(List.of("free"), seen);
   }
 
-  /** Its very first lease is not there yet when the time is up, and nobody has given it up. */
+  /** The timeout passes before its first lease exists, and that lease has not been abandoned. */
   @Test
   void shouldFailQuicklyWhenTheStoreIsUnreachable() {
     bob.link.cut();

@@ -29,7 +29,7 @@ class NetworkTroublesTest {
     return VirtualTime.await(world.time(), stage, LONG);
   }
 
-  /** On a plain server each lock is renewed by itself, so the two can cross on their way. */
+  /** On plain NATS each lock is renewed separately, so the two requests can overtake each other. */
   @ParameterizedTest
   @EnumSource(names = {"NONE", "SECONDS"})
   void shouldReleaseALockWhileItsRenewalIsInFlight(TtlPrecision ttl) {

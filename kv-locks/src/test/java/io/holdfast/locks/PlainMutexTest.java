@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a mutex does on a store of single writes, in virtual time. */
+/** Tests a mutex on a store without transactions, in virtual time. */
 @Tag("extended")
 class PlainMutexTest {
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -67,7 +67,9 @@ class PlainMutexTest {
     assertTrue(rounds > 1, "the other one came back " + rounds + " times");
   }
 
-  /** The bucket's limit is its owner's; to show too much must not cost the lock. */
+  /**
+   * The bucket's owner sets the limit. Publishing a value that is too large must not lose the lock.
+   */
   @Test
   void shouldKeepTheLockWhenAValueUpdateIsRejected() {
     var limited = BucketConfig.builder("locks").ttl(TTL).maxValueBytes(4096).build();
@@ -89,7 +91,10 @@ class PlainMutexTest {
     assertEquals(Bytes.utf8("y"), lock.value());
   }
 
-  /** Then a renewal finds the key at another revision, which is no refusal of what it says. */
+  /**
+   * A renewal then finds the key at another revision, which does not mean that its value was
+   * rejected.
+   */
   @Test
   void shouldUpdateValuesWhenRepliesAreLost() {
     var held = get(locksOn(bob.plainStore(TtlPrecision.NONE)).mutex("a").acquireAsync(LONG));
@@ -342,7 +347,7 @@ class PlainMutexTest {
     var unused = held.releaseAsync().thenRun(() -> takeAgainAndAgain(mutex));
   }
 
-  /** Without any way to go. */
+  /** Without latency. */
   private KeyValueStore atTheServer() {
     var capabilities = bob.plainStore(TtlPrecision.NONE).capabilities();
     var store = world.server().store();

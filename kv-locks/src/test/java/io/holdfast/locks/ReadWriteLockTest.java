@@ -35,7 +35,7 @@ class ReadWriteLockTest {
     return peer.locks.readWriteLock("a").writeLock().acquireAsync(LONG);
   }
 
-  /** The request stands in line once this returns. */
+  /** Returns once the request is queued. */
   private CompletableFuture<Hold> queued(CompletableFuture<Hold> asked) {
     world.settle();
     assertFalse(asked.isDone());
@@ -394,7 +394,7 @@ class ReadWriteLockTest {
     assertTrue(reader.held());
   }
 
-  /** Nobody waits for ever, whoever forgets to say that writers go first. */
+  /** No caller waits forever, even if a client omits the preference for writers. */
   @Test
   void shouldServeEveryWaiterWhenFairAndWriterPreferringClientsMix() {
     var holder = world.get(askToWrite(alice));

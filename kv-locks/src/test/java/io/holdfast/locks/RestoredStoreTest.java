@@ -47,7 +47,9 @@ class RestoredStoreTest {
     assertEquals(List.of("alice", "bob", "alice"), holders);
   }
 
-  /** The same, but for watches of a bucket: they hear of the first entry alone once restored. */
+  /**
+   * Wraps the store so that, after the restore, a bucket's watches receive only the first entry.
+   */
   private <T> T proxy(Class<T> type, T real) {
     return type.cast(
         Proxy.newProxyInstance(

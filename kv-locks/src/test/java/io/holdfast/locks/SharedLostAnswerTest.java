@@ -36,7 +36,7 @@ class SharedLostAnswerTest {
     return peer.locks.readWriteLock("a").writeLock().acquireAsync(LONG);
   }
 
-  /** The keys of holders and waiters that the store names. */
+  /** Returns the stored keys of all holders and waiters. */
   private List<String> standing() {
     return world.get(world.bucket().keysAsync("rw.a.>")).items();
   }

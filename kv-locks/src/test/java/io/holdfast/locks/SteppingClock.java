@@ -4,7 +4,7 @@ import io.holdfast.kv.time.Clock;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that moves when it is told to; its wall time moves along. Thread-safe. */
+/** A manually advanced clock, whose wall time advances with it. Thread-safe. */
 public final class SteppingClock implements Clock {
   private final AtomicLong nanos = new AtomicLong();
 

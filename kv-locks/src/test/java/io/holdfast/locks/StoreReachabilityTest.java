@@ -16,7 +16,7 @@ class StoreReachabilityTest {
   private final LockWorld world = new LockWorld(23);
   private final LockWorld.Peer alice = world.peer("alice");
 
-  /** A request of the store's fails after two seconds here, later than the caller gives up. */
+  /** Requests to the store fail after two seconds here, which is after the caller's timeout. */
   @Test
   void shouldNotReportAnUnresponsiveStoreAsAHeldLock() {
     alice.link.cut();
@@ -36,7 +36,7 @@ class StoreReachabilityTest {
     assertUnavailable(waiting);
   }
 
-  /** Requests that fail for want of an answer are no answers. */
+  /** A request that times out does not count as a reply. */
   @Test
   void shouldNotCountTimedOutRequestsAsStoreResponses() {
     alice.acquire("door");

@@ -41,7 +41,7 @@ class TakeoverTest {
     assertTrue(waiting.isDone());
   }
 
-  /** Its own lease lasts a day, but those before it are over soon. */
+  /** Its own lease lasts a day, but the leases ahead of it end soon. */
   @Test
   void shouldTakeOverPromptlyRegardlessOfTheWaitersLeaseTtl() {
     var patient = world.time.client("patient");

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the reentrant {@code Lock} view, on a store that answers on the calling thread. */
-@SuppressWarnings("LockNotBeforeTry") // to unlock is part of what each test is about
+@SuppressWarnings("LockNotBeforeTry") // the unlock is under test
 class ThreadOwnedLockTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -49,7 +49,7 @@ class WaitChainTest {
     return thread.submit(work).get();
   }
 
-  /** Has {@code thread} wait; returns once it stands in line. */
+  /** Makes {@code thread} wait, and returns once it is queued. */
   private Future<MutexHandle> queue(ExecutorService thread, Locks locks, String name)
       throws Exception {
     int before = locks.status(name).waiters().size();

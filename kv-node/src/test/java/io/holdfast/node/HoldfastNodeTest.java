@@ -190,7 +190,7 @@ class HoldfastNodeTest {
 
       assertTrue(
           String.valueOf(failure.getMessage()).contains(data().toString()), failure::getMessage);
-      // The refusal took nothing from the one that holds it.
+      // The refusal has not affected the node that holds it.
       holder.store().createBucket(BucketConfig.of("b")).put("key", "unharmed");
       assertEquals("unharmed", value(holder.store()));
     }

@@ -70,7 +70,7 @@ class PeerAdvertiserTest {
               .cluster(addresses)
               .newCluster()
               .listen(0);
-      // As where clients come through something that stands before the nodes.
+      // As when clients connect through a proxy or load balancer.
       nodes.put(
           name, (name.equals("n3") ? builder.clientAdvertise("127.0.0.1:1") : builder).start());
     }

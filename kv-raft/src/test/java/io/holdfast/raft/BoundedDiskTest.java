@@ -28,7 +28,7 @@ class BoundedDiskTest {
   private static final int VALUE_BYTES = 64 << 10;
   private static final long SNAPSHOT_EVERY = 8L << 20;
 
-  /** What is written in all: 10 segments, and twice what may be there at once. */
+  /** The total written: 10 segments, which is twice what the disk may hold at once. */
   private static final long WRITTEN = 160L << 20;
 
   /**

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class ClusterBirthTest {
-  /** Long enough that a busy machine elects nobody anew. */
+  /** Long enough that a busy machine causes no new election. */
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
@@ -128,7 +128,7 @@ class ClusterBirthTest {
       assertEquals(5, count(name, "new"), name);
       assertEquals(0, count(name, "old"), name);
     }
-    // With its own directory it is one of them again.
+    // With its own directory, it rejoins the cluster.
     other.close();
     open("n3", "new", options("n3"));
     assertEquals(5, count("n3", "new"));
@@ -219,7 +219,7 @@ class ClusterBirthTest {
     open("n3", "one", options("n3").begin());
     KeyValueStore early = store("n1");
     assertThrows(UnavailableException.class, () -> early.createBucket(BucketConfig.of("B")));
-    // What it knows by then it keeps.
+    // It keeps what it has learned by then.
     early.close();
     open("n1", "one", options("n1"));
 
@@ -228,7 +228,7 @@ class ClusterBirthTest {
     once(() -> store("n1").createBucket(BucketConfig.of("B")));
   }
 
-  /** What it wrote on its own it would bring into the cluster. */
+  /** It would bring its standalone writes into the cluster. */
   @Test
   void shouldRejectStandaloneUseOfAClusterDirectoryEvenBeforeBootstrap() {
     open("n1", "one", options("n1").begin());

@@ -33,9 +33,8 @@ class ClusterDamageTest {
   @TempDir Path folder = Path.of("");
 
   /**
-   * Nobody may begin again from less than what was acknowledged: the damaged nodes say where they
-   * are damaged and stay down, the other one answers nothing that needs a majority, and what it
-   * still has can be read there.
+   * No node may restart with less than was acknowledged. The damaged nodes report the damage and
+   * stay down. The third serves local reads, but nothing that needs a majority.
    */
   @Test
   void shouldServeNoStaleDataWhenAMajorityIsDamaged() throws Exception {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More work than a node of a cluster takes at once. */
+/** Tests a cluster node that receives more work than it admits. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G35")
 @Tag("extended")
@@ -40,7 +40,7 @@ class ClusterOverloadTest {
 
   @TempDir Path folder = Path.of("");
 
-  /** At the leader, and at both nodes that send on what they are asked. */
+  /** At the leader, and at both followers, which forward their requests. */
   @Test
   void shouldRejectExcessWritesOnEveryNodeWithoutApplyingThem() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.batches(SMALL))) {
@@ -62,7 +62,7 @@ class ClusterOverloadTest {
         }
         assertTrue(refused > 0, "nothing was too much for node " + number);
         assertTrue(refused < ASKED, "node " + number + " takes nothing");
-        // And it has recovered: what was refused may be asked again.
+        // The node has recovered, so the refused requests can be retried.
         long last = store.bucket("B").put("after", "v");
         assertTrue(last > 0);
       }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterStateTest {
   @TempDir Path folder = Path.of("");
 
-  /** Of whatever goes into a state: values, time to live, history, markers. No node stops. */
+  /** Covers all parts of the state: values, TTLs, history and markers. No node stops. */
   @Test
   void shouldReportEqualStatesInAHealthyCluster() throws Exception {
     var stopped = new CopyOnWriteArrayList<Throwable>();

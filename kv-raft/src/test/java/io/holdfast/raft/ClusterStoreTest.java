@@ -148,7 +148,7 @@ class ClusterStoreTest {
     }
   }
 
-  /** What it missed is in nobody's log any more. */
+  /** The entries that it missed are no longer in any log. */
   @Test
   @Tag("G18")
   void shouldCatchUpALaggingNodeWithASnapshot() throws Exception {
@@ -167,7 +167,7 @@ class ClusterStoreTest {
       putOrFind(written, key, "v");
     }
     for (Seen each : seen.values()) {
-      // A snapshot is taken beside the writes, and the log is cut behind it.
+      // A snapshot is taken during the writes, and the log is then compacted.
       Eventually.until(LONG, "a log that is cut", () -> each.firstIndex() >= 100);
     }
 
@@ -196,7 +196,7 @@ class ClusterStoreTest {
     store(2).close();
     store(3).close();
     long end = System.nanoTime() + LONG.toNanos();
-    // Until the leader, should it be this one, has noticed that nobody follows any more.
+    // If this node is the leader, waits until it notices that it has no followers.
     HoldfastException refused = assertThrows(HoldfastException.class, () -> alone.put("k", "w"));
     while (!(refused instanceof UnavailableException) && System.nanoTime() < end) {
       refused = assertThrows(HoldfastException.class, () -> alone.put("k", "w"));
@@ -238,7 +238,7 @@ class ClusterStoreTest {
     assertTrue(String.valueOf(wrong.getMessage()).contains(words), wrong.getMessage());
   }
 
-  /** It has could vote twice, and what it acknowledged. */
+  /** It could vote twice, and has lost what it acknowledged. */
   @Test
   @Tag("G13")
   void shouldRejectAReturningNodeThatLostItsDirectory() throws Exception {

@@ -32,8 +32,8 @@ class ClusterWatchTest {
   @TempDir Path folder = Path.of("");
 
   /**
-   * Each node stops in turn, so that whoever leads is among them. Every revision of the bucket is
-   * an entry with a key of its own, so what is heard must count from 1 without a gap.
+   * Each node stops in turn, which includes the leader. Every revision has its own key, so the
+   * received revisions must count from 1 without a gap.
    */
   @Test
   void shouldResumeOnAnotherNodeWithoutGapsOrDuplicates() throws Exception {
@@ -52,7 +52,7 @@ class ClusterWatchTest {
           Eventually.until(LONG, "a watch at " + last, () -> watch.revision() == last);
         }
         nodes.stop(here);
-        // Nobody hears these when they are made.
+        // No watch receives these when they are written.
         write(nodes, next);
         nodes.open(here, more -> more);
       }

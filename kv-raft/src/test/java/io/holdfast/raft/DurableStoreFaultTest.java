@@ -206,7 +206,7 @@ class DurableStoreFaultTest {
         bucket.put("key", Bytes.wrap(value));
         return;
       } catch (UnavailableException stillFull) {
-        Thread.sleep(1); // sees the interrupt of the time-out, which a refusal at once does not
+        Thread.sleep(1); // notices the timeout's interrupt, which an immediate refusal does not
       }
     }
   }

@@ -49,7 +49,7 @@ class DurableStoreSnapshotTest {
           .flags(new StreamFlags(true, false, false, true, true, true))
           .build();
 
-  /** What says that a process is alive. */
+  /** The files that show that a process is alive. */
   private static final Set<String> OF_THE_PROCESS = Set.of("lock", "holder");
 
   private final Path folder;

@@ -76,7 +76,7 @@ class DurableStoreTimeTest {
     }
   }
 
-  /** Else each restart, and each leader after another, would begin all times to live anew. */
+  /** Otherwise every restart and every new leader would reset all TTLs. */
   @Test
   void shouldResumeTtlsAfterARestartOfAnIdleStore() throws Exception {
     // Reported for another library: tTLs restart with the server.
@@ -98,7 +98,7 @@ class DurableStoreTimeTest {
     }
   }
 
-  /** On a busy machine ticks come late, again and again; time must not fall behind for it. */
+  /** On a busy machine, ticks are often late. That must not make time fall behind. */
   @Test
   void shouldExpireAKeyOnTimeEvenIfTheTimerAlwaysFiresLate() throws InterruptedException {
     try (var store = open()) {
@@ -119,9 +119,7 @@ class DurableStoreTimeTest {
     }
   }
 
-  /**
-   * A process that stood still comes back with its renewals, which must not find their leases gone.
-   */
+  /** After a pause of the process, its pending renewals must still find their leases. */
   @Test
   void shouldNotCountALongPauseAgainstTtls() throws InterruptedException {
     try (var store = open()) {

@@ -165,7 +165,7 @@ class FailOverTest {
     }
   }
 
-  /** A node's own clock begins with its process; what a client allows counts in the log's time. */
+  /** A node's clock starts with its process, but a client's timeout counts in the log's time. */
   @Test
   void shouldAcceptWritesWithDeadlinesOnARestartedNode() throws Exception {
     var allowed = Duration.ofMillis(500);
@@ -204,7 +204,8 @@ class FailOverTest {
     Bucket alone = store("n1").bucket("B");
     store("n2").close();
     store("n3").close();
-    // What the leader, should it be this one, had taken before it noticed, has an unknown fate.
+    // If this node was the leader, writes that it accepted before it noticed have an unknown
+    // outcome.
     HoldfastException first = assertThrows(HoldfastException.class, () -> alone.put("k", "v"));
     assertTrue(first instanceof UnavailableException || first instanceof IndeterminateException);
     long began = System.nanoTime();

@@ -58,7 +58,7 @@ final class FaultyDisk extends ForwardingDisk {
     holdSyncs("", until);
   }
 
-  /** Syncs of files whose names end so wait from now on until the latch opens. */
+  /** Blocks the syncs of files with this name suffix until the latch opens. */
   void holdSyncs(String nameEnd, CountDownLatch until) {
     heldNameEnd = nameEnd;
     held = new CountDownLatch(1);

@@ -29,12 +29,12 @@ class FollowerReadsTest {
 
   @TempDir Path folder = Path.of("");
 
-  /** A session that goes from node to node takes along what it has seen. */
+  /** A session that moves between nodes carries the last revision that it has seen. */
   @Test
   void shouldHonourTheMinimumRevisionOfAReadOnEveryNode() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options)) {
       nodes.createBucket("B");
-      // Once: asking for a bucket is a read past the fence, behind which nobody lags.
+      // Opened once, because opening a bucket passes the read barrier, after which no node lags.
       var buckets = new ArrayList<Bucket>();
       for (int number = 1; number <= 3; number++) {
         int node = number;
@@ -72,7 +72,7 @@ class FollowerReadsTest {
     }
   }
 
-  /** What only the leader has could still be lost, so nobody may see it, at the leader neither. */
+  /** An entry that only the leader has can still be lost, so not even the leader may show it. */
   @Test
   void shouldHideUncommittedWrites() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {

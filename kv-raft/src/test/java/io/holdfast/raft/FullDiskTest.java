@@ -91,7 +91,7 @@ class FullDiskTest {
     assertEquals(List.of(), fatal);
   }
 
-  /** Somebody else takes the space that was left, and gives it back. */
+  /** Another program takes the remaining space, and later frees it. */
   @Test
   void shouldAcceptWritesAgainAfterSpaceIsFreed() throws InterruptedException {
     try (var store = open()) {
@@ -108,7 +108,7 @@ class FullDiskTest {
     assertEquals(List.of(), fatal);
   }
 
-  /** An entry larger than what is left, which was taken in before anybody could know. */
+  /** An entry exceeds the free space, and was accepted before that could be known. */
   @Test
   void shouldApplyStalledWritesOnceDiskSpaceIsFreed() throws InterruptedException {
     disk.capacity(3 * SEGMENT_BYTES + MEBIBYTE);
@@ -147,7 +147,7 @@ class FullDiskTest {
     return Objects.requireNonNull(assertThrows(CompletionException.class, answer::join).getCause());
   }
 
-  /** Puts one key after another for as long as refusals pass; the number of those that were put. */
+  /** Puts keys for as long as refusals are temporary, and returns how many were written. */
   private static int fillWithKeys(Bucket bucket) throws InterruptedException {
     int refusedInTurn = 0;
     int keys = 0;
@@ -159,7 +159,7 @@ class FullDiskTest {
       } catch (UnavailableException expected) {
         assertTrue(expected.toString().contains("space"), expected.toString());
         refusedInTurn++;
-        bucket.delete("nothing"); // goes on, and takes about as long as a look at the disk
+        bucket.delete("nothing"); // still works, and takes about as long as a check of the disk
       }
     }
     return keys;
@@ -173,7 +173,7 @@ class FullDiskTest {
         return;
       } catch (UnavailableException stillFull) {
         assertTrue(stillFull.toString().contains("space"), stillFull.toString());
-        Thread.sleep(1); // sees the interrupt of the time-out, which a refusal at once does not
+        Thread.sleep(1); // notices the timeout's interrupt, which an immediate refusal does not
       }
     }
   }

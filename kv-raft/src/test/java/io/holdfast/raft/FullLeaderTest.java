@@ -26,7 +26,7 @@ class FullLeaderTest {
   private static final int NODES = 3;
   private static final Bytes VALUE = Bytes.wrap(new byte[1 << 19]);
 
-  /** So many begin another log segment, which is when a disk is found to be full. */
+  /** Enough writes to start another log segment, which is when a full disk is detected. */
   private static final int VALUES_A_SEGMENT = LogOptions.SEGMENT_BYTES / VALUE.length() + 1;
 
   private final List<FaultyDisk> disks = new ArrayList<>();
@@ -41,8 +41,8 @@ class FullLeaderTest {
       }
       TestCluster.once(() -> cluster.store(1).createBucket(BucketConfig.of("data")));
       int full = cluster.leader();
-      // The full node refuses its own clients, whoever leads: it could not tell them what came of
-      // it.
+      // The full node refuses its own clients under any leader, because it could not report their
+      // outcomes.
       Bucket other = TestCluster.once(() -> cluster.store(full % NODES + 1).bucket("data"));
       FaultyDisk small = disks.get(full - 1);
       small.capacity(small.used());

@@ -44,7 +44,7 @@ class HungDiskTest {
   private static final Duration SLOW = Duration.ofSeconds(1);
   private static final Duration HUNG = Duration.ofSeconds(20);
 
-  /** Calls are looked at four times in the slow limit. */
+  /** Calls are checked four times within the limit for slow calls. */
   private static final Duration STEP = SLOW.dividedBy(4);
 
   private final Path folder;
@@ -182,7 +182,7 @@ class HungDiskTest {
     }
   }
 
-  /** Why it is not open, if so. */
+  /** The reason why it did not open, if any. */
   private static @Nullable Throwable closeIfOpen(
       @Nullable LocalStore store, @Nullable Throwable failure) {
     if (store != null) {
@@ -191,7 +191,7 @@ class HungDiskTest {
     return failure == null ? null : failure.getCause();
   }
 
-  /** Without a store, whose other calls would be charged for virtual time that leaps past them. */
+  /** Uses no store, whose other calls would look slow when virtual time jumps. */
   private void watchOneFile() throws IOException {
     file = folder.resolve("file");
     var watched = new WatchedDisk(disk);
@@ -212,7 +212,7 @@ class HungDiskTest {
     var store = openNow();
     try {
       store.createBucket(BucketConfig.of("data"));
-      // Else its making would be charged for virtual time that leaps past it.
+      // Otherwise its creation would look slow when virtual time jumps.
       disk.awaitFilled(folder.resolve("log").resolve("spare.tmp"));
     } catch (InterruptedException e) {
       throw new AssertionError("nobody interrupts this test", e);

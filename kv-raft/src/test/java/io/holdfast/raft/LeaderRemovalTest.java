@@ -61,7 +61,7 @@ class LeaderRemovalTest {
     }
   }
 
-  /** Refused while the others do not know yet who answers. */
+  /** Refused until the others know which nodes are responding. */
   private static void remove(ClusterControl control, String name) {
     try {
       TestCluster.once(() -> Eventually.within(TestCluster.LONG, control.remove(name)));
@@ -70,7 +70,7 @@ class LeaderRemovalTest {
     }
   }
 
-  /** What a node keeps of the list, as soon as it has applied it. */
+  /** A node stores the member list as soon as it has applied it. */
   private static boolean lists(TestCluster nodes, int at, int number) {
     try {
       return Files.readString(nodes.directory(at).resolve("peers"), StandardCharsets.ISO_8859_1)

@@ -46,7 +46,7 @@ final class LinkedGroup implements AutoCloseable {
 
   private static final long MAX_ENTRY_BYTES = 16 << 20;
 
-  /** Many elections long. */
+  /** Outlasts many elections. */
   static final long LONG_SECONDS = 30;
 
   private final Path folder;
@@ -59,9 +59,9 @@ final class LinkedGroup implements AutoCloseable {
   record Leading(Node node, long term) {}
 
   /**
-   * Starts them.
+   * Starts the nodes.
    *
-   * @param way where the others find the node that listens at an address
+   * @param way maps a node's listen address to the address that the others dial
    */
   LinkedGroup(Path folder, UnaryOperator<InetSocketAddress> way) {
     this.folder = folder;
@@ -76,7 +76,7 @@ final class LinkedGroup implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  /** The next one to lead. */
+  /** Waits for the next leader. */
   Leading leader() throws InterruptedException {
     Leading next = leaders.poll(LONG_SECONDS, TimeUnit.SECONDS);
     if (next == null) {
@@ -95,7 +95,7 @@ final class LinkedGroup implements AutoCloseable {
     return written;
   }
 
-  /** Whether nobody has begun to lead since {@link #leader} was last asked. */
+  /** Returns whether no leader has been elected since the last call of {@link #leader}. */
   boolean keptItsLeader() {
     return leaders.isEmpty();
   }
@@ -105,7 +105,7 @@ final class LinkedGroup implements AutoCloseable {
     nodes.forEach(Node::close);
   }
 
-  /** What becomes of an entry. */
+  /** The outcome of an entry. */
   static final class Asked implements Proposal {
     final CompletableFuture<String> end = new CompletableFuture<>();
 
@@ -174,7 +174,7 @@ final class LinkedGroup implements AutoCloseable {
       group().propose(term, entry.getBytes(StandardCharsets.UTF_8), proposal);
     }
 
-    /** Whether it takes the leader's word for what is committed, and has the entries for it. */
+    /** Returns whether it has accepted the leader's commit index, and has the entries up to it. */
     boolean learnsFrom(Leading leading) {
       return group()
           .learnCommitted(

@@ -201,7 +201,8 @@ class MembershipTest {
     once(() -> store("n2").bucket("B").put("after", "v"));
     assertEquals(
         "v", once(() -> store("n3").bucket("B").get("after")).orElseThrow().value().utf8());
-    // It is a node like the others from now on, and found by them although it is told of nobody.
+    // It is now an ordinary member. The others find it, although its configuration names none of
+    // them.
     open("n1", ClusterOptions.of("n1", Map.of("n1", first)));
     assertEquals(
         "v", once(() -> store("n1").bucket("B").get("after")).orElseThrow().value().utf8());
@@ -225,7 +226,7 @@ class MembershipTest {
     assertEquals(
         "away", once(() -> store(lost).bucket("B").get("while")).orElseThrow().value().utf8());
     store(lost).close();
-    // The old directory turns up again: nobody hears it.
+    // A node starts on the old directory, and the others ignore it.
     try (var log = new LogText()) {
       open(lost, ClusterOptions.of(lost, three()));
       Eventually.until(
@@ -251,7 +252,7 @@ class MembershipTest {
             () -> open("n4", folder.resolve("wiped"), ClusterOptions.join("n4", token)));
 
     assertTrue(message(refused).contains("another directory has joined"), message(refused));
-    // Nor is it let in as one that had joined before.
+    // It is not admitted as a returning member either.
     String end =
         TestCluster.endOf(
             () -> {
@@ -263,7 +264,7 @@ class MembershipTest {
     assertThrows(
         DirectoryRefusedException.class,
         () -> open("n4", folder.resolve("wiped"), ClusterOptions.join("n4", token)));
-    // The one that has joined comes back with the same words.
+    // The node that has joined restarts with the same options.
     open("n4", ClusterOptions.join("n4", token));
     assertEquals(Role.FOLLOWER, role(until("n4", status -> votes(status, 4)), "n4"));
   }
@@ -320,7 +321,7 @@ class MembershipTest {
       } catch (InterruptedException nobodyDoes) {
         return;
       } catch (HoldfastException notKnown) {
-        // Not acknowledged: nothing is promised of it.
+        // The write was not acknowledged, so no guarantee applies.
       }
     }
   }
@@ -351,7 +352,7 @@ class MembershipTest {
     assertTrue(message(last).contains("one of the last 2 voters"), message(last));
   }
 
-  /** Whoever was told that a node is removed stops it, and may be in a hurry. */
+  /** An operator may stop a node as soon as its removal is confirmed. */
   @Test
   void shouldContinueWhenTwoNodesAreRemovedAndStoppedTogether() throws Exception {
     startThree();
@@ -423,7 +424,7 @@ class MembershipTest {
     assertTrue(message(wrong).contains(words), message(wrong));
   }
 
-  /** What it has forgotten cannot come back as if it had not. */
+  /** A node that has lost its data must not return as if it still had it. */
   @Test
   @Tag("G13")
   void shouldRefuseTheDirectoryOfAnotherNodeOfTheCluster() throws Exception {

@@ -59,7 +59,7 @@ class RefusedWritesTest {
       disk.holdSyncs(release);
       var answers = new ArrayList<CompletableFuture<Outcome>>();
       answers.add(store.submit(ifAt("key", revision)));
-      // The state that is applied holds neither revision; each is right when its turn comes.
+      // The applied state has neither revision yet, but each is correct when its write is applied.
       answers.add(store.submit(ifAt("key", revision + 1)));
       answers.add(store.submit(ifAt("key", revision + 2)));
       answers.add(store.submit(ifAt("key", revision)));

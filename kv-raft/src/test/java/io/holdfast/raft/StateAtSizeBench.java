@@ -138,7 +138,7 @@ final class StateAtSizeBench {
     return (System.nanoTime() - since) / 1e9;
   }
 
-  /** The longest time without an acknowledgement; told by the apply thread. */
+  /** The longest time without an acknowledgement, as recorded by the apply thread. */
   private static final class Gaps {
     private volatile long last = System.nanoTime();
     private volatile long longestWriting;
@@ -217,7 +217,7 @@ final class StateAtSizeBench {
     }
   }
 
-  /** What the data directory holds, looked at again and again. */
+  /** Samples the size of the data directory. */
   private static final class DiskUse implements Runnable {
     private final Path data;
     private volatile boolean stopped;

@@ -31,7 +31,7 @@ public final class SteppedScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Moves time on, running what falls due on the way at its time. */
+  /** Advances time, and runs each task when it is due. */
   public void advance(Duration by) {
     long end = now.get() + by.toNanos();
     for (Due next = nextUntil(end); next != null; next = nextUntil(end)) {
@@ -41,7 +41,7 @@ public final class SteppedScheduler implements Scheduler, AutoCloseable {
     now.set(end);
   }
 
-  /** Moves time on without running anything, as if this process had not been there. */
+  /** Advances time without running tasks, as if the process had been paused. */
   public void skip(Duration by) {
     now.addAndGet(by.toNanos());
   }

@@ -41,7 +41,7 @@ class StopWhileJoiningTest {
         assertThrows(UnavailableException.class, () -> DurableStore.open(first, failing).close());
 
     assertSame(hung, refused.getCause());
-    // The engine knows no two nodes of one address: the first one has gone.
+    // The engine rejects two nodes with one address, so this shows that the first has left.
     try (var store = DurableStore.open(DurableStoreOptions.at(folder).cluster(cluster).build())) {
       var bucket = once(() -> store.createBucket(BucketConfig.of("b")));
       assertEquals(1, bucket.put("key", "value"));

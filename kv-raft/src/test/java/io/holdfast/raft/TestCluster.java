@@ -31,10 +31,10 @@ import org.junit.jupiter.api.Assertions;
  * each with its own files, over TCP. Confined to one thread.
  */
 final class TestCluster implements AutoCloseable {
-  /** Many elections long. */
+  /** Outlasts many elections. */
   static final Duration LONG = Duration.ofSeconds(40);
 
-  /** Long enough that a busy machine elects nobody anew. */
+  /** Long enough that a busy machine causes no new election. */
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
   private final Path folder;
@@ -57,7 +57,7 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Begins a cluster of all nodes. */
+  /** Starts a new cluster on all nodes. */
   TestCluster begin(UnaryOperator<DurableStoreOptions.Builder> more) {
     for (int number = 1; number <= addresses.size(); number++) {
       begin(number, more);
@@ -65,7 +65,7 @@ final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** Begins a cluster at one of its nodes, which serves once the others have begun, too. */
+  /** Starts one node of a new cluster. It serves once the others have started too. */
   void begin(int number, UnaryOperator<DurableStoreOptions.Builder> more) {
     String name = "n" + number;
     open(name, directory(number), ClusterOptions.of(name, addresses).begin(), more);
@@ -76,7 +76,7 @@ final class TestCluster implements AutoCloseable {
     open("n" + number, directory(number), ClusterOptions.of("n" + number, addresses), more);
   }
 
-  /** Opens a node that is to be what {@code cluster} says. */
+  /** Opens a node with the options {@code cluster}. */
   void open(
       String name,
       Path directory,
@@ -99,7 +99,7 @@ final class TestCluster implements AutoCloseable {
     return folder.resolve("n" + number);
   }
 
-  /** A node as it was opened last. */
+  /** Returns the most recently opened instance of a node. */
   DurableNode node(String name) {
     return Objects.requireNonNull(nodes.get(name));
   }
@@ -108,12 +108,12 @@ final class TestCluster implements AutoCloseable {
     return node("n" + number).store();
   }
 
-  /** Stops a node that is to come back, or not. */
+  /** Stops a node, which may be restarted later. */
   void stop(int number) {
     store(number).close();
   }
 
-  /** The number of the node that leads, as the first one tells. */
+  /** Returns the leader's number, as the first node reports it. */
   int leader() throws Exception {
     ClusterControl control = node("n1").cluster().orElseThrow();
     var leader = new AtomicInteger();
@@ -128,7 +128,9 @@ final class TestCluster implements AutoCloseable {
     return leader.get();
   }
 
-  /** Does {@code step} once the cluster can: until then it must be refused, and nothing else. */
+  /**
+   * Retries {@code step} until the cluster serves. Any failure other than a refusal is an error.
+   */
   static <T> T once(Eventually.Step<T> step) throws Exception {
     return Eventually.once(LONG, UnavailableException.class, step);
   }
@@ -139,7 +141,7 @@ final class TestCluster implements AutoCloseable {
         LONG, HoldfastException.class, () -> store(1).openOrCreateBucket(BucketConfig.of(name)));
   }
 
-  /** Writes a key of its own; a write whose fate is not known is looked for, as the error says. */
+  /** Writes a unique key. After an unknown outcome it reads the key, as the error advises. */
   static long putOrFind(Bucket bucket, String key, String value) throws Exception {
     return once(
         () -> {
@@ -151,7 +153,7 @@ final class TestCluster implements AutoCloseable {
         });
   }
 
-  /** What a node says that the others do not want: it stops as it opens, or soon after. */
+  /** Returns the error of a node that the others refuse. It stops while it opens, or soon after. */
   static String endOf(Eventually.Step<KeyValueStore> opening) throws Exception {
     try (KeyValueStore opened = opening.run()) {
       Eventually.until(
@@ -167,7 +169,7 @@ final class TestCluster implements AutoCloseable {
         HoldfastException.class, () -> at.createBucket(BucketConfig.of("refused")));
   }
 
-  /** Stops all that run. */
+  /** Stops all running nodes. */
   @Override
   public void close() {
     nodes.values().forEach(node -> node.store().close());

@@ -76,7 +76,7 @@ public class InterruptedWorkTest {
     work.interrupt();
   }
 
-  /** Runs after both, on the thread of either: the worker is asked, whoever asks. */
+  /** Runs after both actors, on the thread of either, and always checks the worker. */
   @Arbiter
   public void left(ZZ_Result result) {
     result.r2 = worker.isInterrupted();

@@ -31,7 +31,7 @@ final class FleetSimulation {
 
   private static final Duration CHAOS = Duration.ofSeconds(40);
 
-  /** Longer than clocks differ, and than a lead and a request may take to be given up. */
+  /** Longer than the clock skew, and than the timeouts of leadership and requests. */
   private static final Duration CALM = Duration.ofSeconds(40);
 
   private static final int MOST_DEATHS = 3;
@@ -63,11 +63,12 @@ final class FleetSimulation {
     this.faults = FaultPlan.HARSH.scaledBy(random.nextInt(3));
   }
 
-  /** What a schedule came to. */
+  /** The result of a schedule. */
   record Report(List<String> violations, int done, int rerun, List<String> trace) {}
 
   /**
-   * Plays it with the jobs {@code rerunning} made so; as promised, that is {@link #AGAIN} alone.
+   * Runs the schedule with reruns for the jobs in {@code rerunning}. Only {@link #AGAIN} should
+   * have them.
    */
   static Report run(SimulatedWorld world, Set<String> rerunning) {
     return new FleetSimulation(world, rerunning).run();
@@ -210,7 +211,7 @@ final class FleetSimulation {
       process.scheduler().resume();
       process.reconnect();
     }
-    // What faults have begun ends: requests that nothing answers, late ones, and outages.
+    // Ends the effects of the faults: unanswered requests, late requests and outages.
     world.time().advance(Duration.ofSeconds(15));
     resume(fleet.get(fleet.size() - 1));
   }

@@ -77,7 +77,7 @@ class JobsTest {
         });
   }
 
-  /** Work that goes on until it is interrupted, if it minds that. */
+  /** Work that runs until it is interrupted, unless it ignores interrupts. */
   private Job endless(boolean obedient) {
     return Job.of(
         "poll",
@@ -168,7 +168,7 @@ class JobsTest {
     assertEquals(ticks("00:01:00", "00:02:00"), ticksOf(done));
   }
 
-  /** Most work obeys its interruption by returning, and has not done all that it had to. */
+  /** Most tasks return when they are interrupted, without having finished their work. */
   @Test
   void shouldRerunAnInterruptedRunEvenIfItReturnedNormally() {
     var job = endless(true).rerunning();

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Everything that happens to the jobs of one simulated fleet, and what of it breaks a promise: in
- * the store's order what is recorded, in true order what is started and done.
+ * Records the job events of a simulated fleet, and finds broken guarantees. Stored records arrive
+ * in the store's order, and starts and completions in real order.
  */
 final class Ledger {
   /** What is known of one job. */
@@ -49,8 +49,8 @@ final class Ledger {
   private long seen;
 
   /**
-   * A ledger of {@code world}, where the jobs {@code atLeastOnce} promise that, others the
-   * contrary.
+   * Creates a ledger of {@code world}. The jobs in {@code atLeastOnce} run at least once, and the
+   * others at most once.
    */
   Ledger(SimulatedWorld world, Set<String> atLeastOnce, Ticks ticks) {
     this.ticks = ticks;
@@ -169,13 +169,13 @@ final class Ledger {
     }
   }
 
-  /** The work of a run went to its end. */
+  /** Records that a run has completed. */
   void done(String job, Run run) {
     world.trace().add(run.by(), () -> "has done " + job + " " + run.number());
     page(job).done.add(run.number());
   }
 
-  /** How many runs of {@code job} went to their end. */
+  /** Returns the number of completed runs of {@code job}. */
   int done(String job) {
     return page(job).done.size();
   }
@@ -185,7 +185,7 @@ final class Ledger {
     return pages.values().stream().mapToInt(page -> page.rerun).sum();
   }
 
-  /** Something that must not be. */
+  /** Records a violation. */
   void violate(String promise, String job, Object what, String why) {
     var violation = promise + " at " + world.time().elapsed() + ": " + job + " " + what + " " + why;
     world.trace().add("CHECKER", () -> violation);

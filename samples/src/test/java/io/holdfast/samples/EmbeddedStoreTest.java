@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests an in-memory store in a plain JUnit test, as a sample. */
 class EmbeddedStoreTest {
   @Test
-  void aStoreInMemory() throws Exception {
+  void shouldUseAnInMemoryStore() throws Exception {
     try (var store = InMemoryStore.open()) {
       var settings = store.createBucket(BucketConfig.of("settings"));
       long revision = settings.put("colour", "green");
@@ -35,7 +35,7 @@ class EmbeddedStoreTest {
   }
 
   @Test
-  void locksOnIt() throws Exception {
+  void shouldLockOnAnInMemoryStore() throws Exception {
     try (var store = InMemoryStore.open();
         var here = Locks.on(store);
         var there = Locks.on(store)) {
@@ -48,7 +48,7 @@ class EmbeddedStoreTest {
   }
 
   @Test
-  void anHourThatTakesNoTime() {
+  void shouldSkipAnHourInVirtualTime() {
     var time = new VirtualScheduler(1);
     var store = InMemoryStore.open(time);
     var created = store.createBucketAsync(BucketConfig.of("sessions")).toCompletableFuture();
@@ -68,7 +68,7 @@ class EmbeddedStoreTest {
   }
 
   @Test
-  void aNodeThatKeepsItsData(@TempDir Path directory) throws Exception {
+  void shouldKeepANodesDataAcrossARestart(@TempDir Path directory) throws Exception {
     try (var node = HoldfastNode.builder().data(directory.resolve("data")).start()) {
       node.store().createBucket(BucketConfig.of("settings")).put("colour", "green");
     }
@@ -80,7 +80,7 @@ class EmbeddedStoreTest {
   }
 
   @Test
-  void aServerForTheOfficialNatsClient() throws Exception {
+  void shouldServeTheOfficialNatsClient() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var nats =
           Nats.connect(

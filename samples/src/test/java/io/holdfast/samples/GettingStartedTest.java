@@ -169,7 +169,7 @@ class GettingStartedTest {
   private static void assertCollects(String said) {
     assertTrue(said.contains("invoice/1 collected under token "), said);
     assertTrue(said.contains("invoice/2 collected under token "), said);
-    // Nor is a newcomer to meet an error in the log of a program that ends in order.
+    // A program that exits normally must not log an error either.
     assertFalse(said.contains("ERROR") || said.contains("Exception"), said);
   }
 }

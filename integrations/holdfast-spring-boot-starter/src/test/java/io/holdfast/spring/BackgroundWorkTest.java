@@ -475,7 +475,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void shouldKeepTheJvmAliveForAJobThatIsAddedLaterAndSaySo() {
+  void shouldKeepTheJvmAliveForAJobThatIsAddedLaterAndLogIt() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     try (var log = new CapturedLog();
         var context = Applications.start(WithLateJob.class, SHARED, "holdfast.jobs.spread=true")) {

@@ -94,7 +94,7 @@ class ConfigImportTest {
   }
 
   @Test
-  void followsTheBucketOfTheActiveProfile() throws Exception {
+  void shouldFollowTheBucketOfTheActiveProfile() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
       writer
@@ -188,7 +188,7 @@ class ConfigImportTest {
   }
 
   @Test
-  void startsFromTheLocalCopyDuringAnOutage() throws Exception {
+  void shouldStartFromTheLocalCopyDuringAnOutage() throws Exception {
     String[] properties;
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       node.store().createBucket(BucketConfig.of("shop")).put("greeting", "hello");
@@ -206,7 +206,7 @@ class ConfigImportTest {
   }
 
   @Test
-  void anEmbeddedNodeIsReadBeforeTheApplicationsBeans() throws Exception {
+  void shouldReadAnEmbeddedNodeBeforeCreatingTheApplicationsBeans() throws Exception {
     try (var node = HoldfastNode.builder().data(directory).start()) {
       node.store().createBucket(BucketConfig.of("shop")).put("greeting", "hello");
     }

@@ -153,7 +153,7 @@ class DistributedLockTest {
   }
 
   @Test
-  void aCheckedExceptionPassesAndReleases() {
+  void shouldPropagateACheckedExceptionAndReleaseTheLock() {
     assertThrows(
         IOException.class,
         () ->
@@ -166,7 +166,7 @@ class DistributedLockTest {
   }
 
   @Test
-  void argumentsAreTextAndMustIdentifySomething() throws Exception {
+  void shouldTreatArgumentsAsTextAndRejectThoseThatIdentifyNothing() throws Exception {
     assertTrue(orders.with("#{1+1}${x}", () -> held("#{1+1}${x}")));
     assertThrows(InvalidArgumentException.class, () -> orders.with(null, () -> 1));
     assertThrows(InvalidArgumentException.class, () -> orders.with(new Object(), () -> 1));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class OwnJRaftTest {
   @Test
-  void anApplicationUsesBoltBesideAnEmbeddedCluster(@TempDir Path data) throws Exception {
+  void shouldLetAnApplicationUseBoltWithAnEmbeddedCluster(@TempDir Path data) throws Exception {
     try (var context =
             Applications.start(
                 Applications.Empty.class,

@@ -74,7 +74,7 @@ class ShutdownTest {
   }
 
   @Test
-  void leadershipPassesOnAfterTheRunningMethodAndNoThreadRemains() throws Exception {
+  void shouldHandOverLeadershipAfterTheRunningMethodAndLeaveNoThread() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       String[] properties = {

@@ -32,7 +32,7 @@ class HoldfastClusterTest {
 
     cluster.start(gone);
     String other = gone.equals("n1") ? "n2" : "n1";
-    // Two of three serve: the one that came back is needed now.
+    // The majority now depends on the node that came back.
     cluster.stop(other);
     cluster.leader();
     assertReads("green", settings);
@@ -49,7 +49,7 @@ class HoldfastClusterTest {
     assertNotEquals(killed, cluster.leader());
     assertReads("green", settings);
     cluster.start(killed);
-    // Two of three serve: the one that was killed is needed now.
+    // The majority now depends on the node that was killed.
     cluster.kill(killed.equals("n1") ? "n2" : "n1");
     assertReads("green", settings);
   }

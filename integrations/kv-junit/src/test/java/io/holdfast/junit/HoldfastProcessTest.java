@@ -58,7 +58,7 @@ class HoldfastProcessTest {
     }
   }
 
-  /** Its monotonic clock does not tell that it has lost the lock. */
+  /** Its monotonic clock does not show that the lock is lost. */
   @Test
   void shouldLoseItsLocksWhenSuspendedWithItsClockStopped(
       HoldfastProcess frozen, HoldfastProcess other, HoldfastTime time) throws Exception {

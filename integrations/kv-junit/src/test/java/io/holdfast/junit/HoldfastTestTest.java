@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 class HoldfastTestTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  /** Fails where the store was used before. */
+  /** Fails if the store has been used before. */
   private static void useFirst(KeyValueStore store) throws InterruptedException {
     assertEquals(0, store.buckets().size(), "buckets of another test");
     store.createBucket(BucketConfig.of("settings")).create("colour", Bytes.utf8("green"));

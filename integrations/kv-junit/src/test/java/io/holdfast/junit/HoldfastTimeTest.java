@@ -75,7 +75,7 @@ class HoldfastTimeTest {
     }
   }
 
-  /** As a program may that begins its work again when a lock is lost. */
+  /** Like a program that restarts its work when it loses a lock. */
   @Test
   void shouldAdvanceWhileAListenerBlocksOnATimer(Locks locks, HoldfastTime time) throws Exception {
     var lost = locks.mutex("a").acquire(LONG);

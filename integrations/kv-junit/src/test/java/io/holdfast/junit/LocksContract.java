@@ -42,8 +42,8 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What locks do on every store, in real time: extend this class and say on which one. What needs
- * keys that a lease owns, or writes of several keys, is skipped where the store has not got them.
+ * Tests locks in real time, on the store that a subclass provides. Tests that need lease-owned keys
+ * or transactions are skipped if the store lacks them.
  */
 @Tag("G27")
 @Tag("G28")
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class LocksContract {
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /** Not to wait long for the end of a lease, nor to lose one where the machine is busy. */
+  /** Short enough to wait for an expiry, and long enough for a busy machine. */
   private static final Duration TTL = Duration.ofSeconds(2);
 
   private final List<Locks> open = new ArrayList<>();
@@ -201,7 +201,7 @@ abstract class LocksContract {
     assertEquals(ReleaseOutcome.LOST, held.release());
   }
 
-  /** Its threads end, so that it renews nothing any more and gives nothing back. */
+  /** Its threads end, so it neither renews nor releases anything. */
   @Test
   void shouldHandOverTheLockOfADeadClient() throws Exception {
     // On plain NATS, the first client sets the bucket's TTL, which must suit the other tests too.
@@ -217,7 +217,7 @@ abstract class LocksContract {
   }
 
   @Test
-  @SuppressWarnings("LockNotBeforeTry") // to unlock is what this is about
+  @SuppressWarnings("LockNotBeforeTry") // the unlock is under test
   void shouldBeReentrantForTheOwningThread() throws Exception {
     var lock = alice.mutex(name).asLock();
     lock.lock();

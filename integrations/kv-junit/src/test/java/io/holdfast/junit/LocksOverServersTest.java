@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class LocksOverServersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  /** Many elections long, and renewed every seven seconds. */
+  /** Outlasts many elections, and is renewed every seven seconds. */
   private static final Duration TTL = Duration.ofSeconds(20);
 
   @Test

@@ -9,7 +9,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** What came of the tests of one class, which ran inside another test. */
+/** The results of a test class that ran inside another test. */
 record Ran(TestExecutionSummary tests) {
   static Ran of(Class<?> tests) {
     return of(tests, "false");
@@ -36,7 +36,7 @@ record Ran(TestExecutionSummary tests) {
     return new Ran(summary.getSummary());
   }
 
-  /** What each failed test said. */
+  /** The message of each failed test. */
   List<String> failures() {
     return tests.getFailures().stream()
         .map(failure -> String.valueOf(failure.getException().getMessage()))

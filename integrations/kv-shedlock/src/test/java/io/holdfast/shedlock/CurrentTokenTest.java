@@ -64,7 +64,7 @@ class CurrentTokenTest {
           see();
           fleet.time.advance(MINUTE);
           see();
-          // Told as ShedLock tells it, not hidden by the unlock that follows.
+          // The error is ShedLock's usual one, and the unlock that follows does not hide it.
           assertThrows(
               LockExtender.LockCanNotBeExtendedException.class,
               () -> LockExtender.extendActiveLock(MINUTE, Duration.ZERO));

@@ -17,15 +17,15 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * A store and the processes that share it. Time stands still until the test moves it; whatever
- * needs no time happens at once, on the calling thread, so that a test may make calls that wait.
+ * A store and the processes that share it, in virtual time. Tasks without a delay run on the
+ * calling thread, so a test may make blocking calls.
  */
 final class Fleet {
   static final Duration LEASE_TTL = Duration.ofSeconds(10);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The lock that the processes want; not every sign of its name may be in a key. */
+  /** The contended lock. Its name has characters that a key may not contain. */
   static final String LOCK = "report 1.5*";
 
   final VirtualScheduler time = new VirtualScheduler(1);
@@ -52,7 +52,7 @@ final class Fleet {
       return begin(asked(LOCK, atMost, atLeast));
     }
 
-    /** The same for any task: on a thread of its own, as none may be left on the test's. */
+    /** Tries to start any task. Uses another thread, so that no lock stays bound to the test's. */
     Optional<SimpleLock> begin(LockConfiguration asked) {
       var answer =
           CompletableFuture.supplyAsync(
@@ -60,7 +60,7 @@ final class Fleet {
       return Eventually.within(TIMEOUT, answer);
     }
 
-    /** Whether it could begin the task now; it ends it at once. */
+    /** Returns whether the task can start now, and ends it at once. */
     boolean mayBegin() {
       var lock = begin(Duration.ofMinutes(1), Duration.ZERO);
       lock.ifPresent(SimpleLock::unlock);
@@ -72,17 +72,17 @@ final class Fleet {
     return instance(store);
   }
 
-  /** One that reaches the store as {@code reached}. */
+  /** Returns a process that uses {@code reached} as its store. */
   Instance instance(KeyValueStore reached) {
     return new Instance(reached, ++processes);
   }
 
-  /** As ShedLock asks; the time of day in it is wrong, which changes nothing. */
+  /** Returns a request like ShedLock's. Its time of day is wrong, which must not matter. */
   static LockConfiguration asked(String lock, Duration atMost, Duration atLeast) {
     return new LockConfiguration(Instant.EPOCH, lock, atMost, atLeast);
   }
 
-  /** The threads and clocks of a process, where a task that needs no time begins at once. */
+  /** The scheduler of a process. Tasks without a delay start at once. */
   private record AtOnce(ClientScheduler life) implements Scheduler {
     @Override
     public Clock clock() {

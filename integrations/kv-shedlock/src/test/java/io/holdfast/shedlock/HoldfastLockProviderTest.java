@@ -16,7 +16,7 @@ class HoldfastLockProviderTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration NONE = Duration.ZERO;
 
-  /** Between the end of a time and what comes of it in the store. */
+  /** The delay between a deadline and its effect in the store. */
   private static final Duration SOON = Duration.ofMillis(300);
 
   private final Fleet fleet = new Fleet();

@@ -26,7 +26,7 @@ class UnreachableStoreTest {
 
   private final Fleet fleet = new Fleet();
 
-  /** The store, of which a process can open buckets only {@code times} times. */
+  /** Returns a store that opens buckets only {@code times} times. */
   private KeyValueStore opening(int times) {
     var opened = new AtomicInteger();
     return (KeyValueStore)
@@ -60,7 +60,7 @@ class UnreachableStoreTest {
               caller.set(Thread.currentThread());
               return instance.provider.lock(Fleet.asked(Fleet.LOCK, MINUTE, MINUTE));
             });
-    // Time stands still until it has asked, and waits.
+    // Time does not advance until it has sent its request and is waiting.
     Eventually.until(
         TIMEOUT,
         "the call to wait",
@@ -80,7 +80,7 @@ class UnreachableStoreTest {
         refusal::toString);
   }
 
-  /** It opens the bucket, or makes it, for the mutex, and then for the shortest time. */
+  /** It opens or creates the bucket once for the mutex, and once for the minimum hold time. */
   @Test
   void shouldReleaseTheLockIfTheMinimumHoldTimeCannotBeStored() {
     var instance = fleet.instance(opening(2));

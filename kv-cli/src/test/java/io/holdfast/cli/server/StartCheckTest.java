@@ -99,7 +99,7 @@ class StartCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"node.pem", "\\$HOLDFAST_TEST_UNSET"})
-  void shouldFindAMissingFileBesideAnUnsetVariable(String certificate) throws Exception {
+  void shouldFindAMissingFileDespiteAnUnsetVariable(String certificate) throws Exception {
     edit(text -> text.replaceFirst("\"?node.pem\"?", certificate) + UNSET);
     cluster.admin(0, node, CHECK);
 
@@ -140,7 +140,7 @@ class StartCheckTest {
   }
 
   @Test
-  void shouldRefuseLostUsersBesideAnUnsetVariable() throws Exception {
+  void shouldRefuseLostUsersDespiteAnUnsetVariable() throws Exception {
     cluster.write("n1/users.conf", "");
     edit(
         text ->

@@ -55,7 +55,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void mergeKeys() {
+  void shouldResolveYamlMergeKeys() {
     reads(
         "a.yml",
         "x: &x {size: 1, idle: 2}\ndb:\n  size: 9\n  <<: *x\n",
@@ -69,14 +69,14 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void repeatedSections() {
+  void shouldMergeRepeatedSectionsUnlessTheyConflict() {
     reads("a.yml", "db:\n  size: 1\nx: 2\ndb:\n  idle: 3\n", "{db.idle=3, db.size=1, x=2}");
     refuses("a.yml", "db:\n  size: 1\ndb:\n  size: 3\n", 4, "remove one");
     refuses("a.yml", "pools:\n- size: 1\npools:\n- idle: 3\n", 3, "remove one");
   }
 
   @Test
-  void nulls() {
+  void shouldReadYamlNullsAsEmptyAndRejectJsonNulls() {
     for (String none : List.of("~", "null", "Null", "NULL")) {
       reads("a.yml", "db:\n  user: " + none, "{db.user=}");
       reads("a.yml", "user: '" + none + "'", "{user=" + none + "}");
@@ -86,7 +86,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void profiles() {
+  void shouldMergeDocumentsAndRequireAProfileForConditionalOnes() {
     reads("a.yml", "size: 1\n---\nsize: 2\n", "{size=2}");
     reads("a.properties", "size=1\n#---\nsize=2\n", "{size=2}");
     refuses("a.yml", "size: 1\n---\nspring.profiles: qa\n", 3, "--profile NAME");
@@ -98,7 +98,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void listsAndBrackets() {
+  void shouldReadListsAndBracketedKeys() {
     reads(
         "a.properties",
         "zones[1]=b\nzones[0]=a\npools[0].size=3\n",
@@ -118,7 +118,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void keysThatCannotBeMeant() {
+  void shouldRejectMalformedKeys() {
     refuses("a.yml", "shops:\n  Rome: 1\n  San Jose: 2\n", 3, "a key is made of");
     refuses("a.properties", "a=1,\\\n  2\nSan Jose=2\n", 3, "use '-'");
     refuses("a.properties", "[pool]\nsize=1\n", 1, "key prefixes");
@@ -138,7 +138,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void values() {
+  void shouldReadOrRejectUnusualValues() {
     refuses("a.yml", "a: 1\nb: [2\n", 3, "check the indentation");
     var pasted =
         assertThrows(
@@ -183,7 +183,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void envFiles() {
+  void shouldReadEnvFiles() {
     reads(
         ".env.local",
         "# shop\nexport A=1 # one\nB=\"x \\\"y\\\"\"\nC='$x\n#'\nD=\nE=a#b\n",

@@ -4,7 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
-/** Runs tasks when an actor lets it: the thread on which a test's callbacks come late. */
+/** Queues tasks until an actor runs them, which delays the test's callbacks. */
 final class DeferredExecutor implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -13,7 +13,7 @@ final class DeferredExecutor implements Executor {
     tasks.add(task);
   }
 
-  /** Runs what there is, and what that brings. */
+  /** Runs the queued tasks, including those that they add. */
   void run() {
     for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
       next.run();

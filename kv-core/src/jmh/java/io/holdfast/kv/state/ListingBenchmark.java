@@ -27,8 +27,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A look at ten keys under a prefix beside 20,000 others, as a lock looks at its queue: with the
- * index that conditions on prefixes bring about, and without it.
+ * Lists ten keys under a prefix among 20,000 others, as a lock reads its queue. Runs with and
+ * without the index that prefix conditions create.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -41,7 +41,7 @@ public class ListingBenchmark {
   private static final int OTHERS = 20_000;
   private static final int WANTED = 10;
 
-  /** Whether a condition on a prefix has been asked before. */
+  /** Whether a prefix condition has been evaluated before. */
   @Param({"false", "true"})
   boolean indexed;
 

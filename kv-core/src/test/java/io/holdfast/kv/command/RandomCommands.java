@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/**
- * Commands of every kind with fields from the edges and the middle of their ranges; the same for
- * the same seed.
- */
+/** Generates commands of every kind from a seed, with both boundary and ordinary field values. */
 final class RandomCommands {
   private static final String[] NAMES = {
     "a", "locks.order-7", "größe", "鍵.\uD83D\uDD11", "x".repeat(300)
@@ -191,7 +188,7 @@ final class RandomCommands {
     return NAMES[random.nextInt(NAMES.length)];
   }
 
-  /** Any number: commands carry what callers send, also what no store will accept. */
+  /** Returns any number, because commands also carry values that the store rejects. */
   private long number() {
     return switch (random.nextInt(4)) {
       case 0 -> 0;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 class CombinerTest {
   private final List<String> order = Collections.synchronizedList(new ArrayList<>());
 
-  /** Holds one thread up between its adding of a task and the counting of it. */
+  /** Pauses one thread after it has added a task and before it counts it. */
   private static final class HeldQueue extends ConcurrentLinkedQueue<Runnable> {
     private static final long serialVersionUID = 1;
 
@@ -40,7 +40,7 @@ class CombinerTest {
     }
   }
 
-  /** What is added and not counted yet is run in the place of a task of somebody else's. */
+  /** A task that is added but not yet counted runs in place of another thread's task. */
   @Test
   void shouldKeepPerThreadOrderWhileAnotherThreadIsEnqueueing() throws Exception {
     var queue = new HeldQueue();

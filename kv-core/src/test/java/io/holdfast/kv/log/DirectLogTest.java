@@ -181,7 +181,7 @@ class DirectLogTest {
     assertFalse(log.submit(command("next")).isCompletedExceptionally());
   }
 
-  /** Waits for the last of every hundred, so that what is under way stays below the limit. */
+  /** Waits after every hundred commands, to stay below the in-flight limit. */
   private static void submitInTurn(DirectLog busy, String bucket, int count) {
     for (int i = 0; i < count; i++) {
       CompletableFuture<Outcome> result = busy.submit(new Command.RemoveRevision(bucket, i));

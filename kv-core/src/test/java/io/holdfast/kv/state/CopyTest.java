@@ -81,7 +81,7 @@ class CopyTest {
         new Command.Copy(StateFixture.BUCKET, SOURCE.id(), incarnation, after, upTo, List.of(put)));
   }
 
-  /** Where the source stood instead. */
+  /** The source's actual position. */
   private static long refusedAt(Outcome outcome) {
     Refusal refusal = assertInstanceOf(Outcome.Refused.class, outcome).refusal();
     assertEquals(Refusal.Code.CONDITION_FAILED, refusal.code());

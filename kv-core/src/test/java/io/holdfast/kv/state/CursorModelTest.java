@@ -98,12 +98,12 @@ class CursorModelTest {
     }
   }
 
-  /** What became of the entries of a bucket. */
+  /** The history of a bucket's entries. */
   private static final class Traces {
     /** The greatest revision that each key ever had. */
     final Map<String, Long> written = new HashMap<>();
 
-    /** Newest entries that went before something was written over them. */
+    /** Entries that were removed while they were the newest of their key. */
     final Map<String, Set<Long>> ended = new HashMap<>();
 
     private Map<String, TreeSet<Long>> kept = new HashMap<>();
@@ -140,10 +140,10 @@ class CursorModelTest {
 
     final Traces traces;
 
-    /** The greatest revision that each key had had at the last whole state. */
+    /** The greatest revision of each key at the last consistent state. */
     final Map<String, Long> toldUpTo = new HashMap<>();
 
-    /** Whoever begins now has missed nothing of what is up to here. */
+    /** A reader that starts now has missed nothing up to this revision. */
     final long openedAt;
 
     boolean waiting;
@@ -225,8 +225,8 @@ class CursorModelTest {
     }
 
     /**
-     * A value that was overwritten by what is gone without a trace must not look current. One that
-     * ended by itself and without a marker may: that is told to nobody.
+     * A value must not look current if the entry that replaced it has been removed. A value that
+     * expired without a marker may, because no event reports that.
      */
     private void checkNotVanished(Entry entry, String where) {
       long last = traces.written.getOrDefault(entry.key(), 0L);
@@ -241,7 +241,7 @@ class CursorModelTest {
           () -> "not told that what overwrote " + entry + " is lost, at " + where);
     }
 
-    /** The last event that a key ever had may not be left out, although its entry is gone. */
+    /** A key's last event must not be skipped, even if its entry has been removed. */
     private void checkNotLeftOut(String key, long last, String where) {
       Entry seen = known.get(key);
       assertTrue(
@@ -251,7 +251,7 @@ class CursorModelTest {
           () -> "revision " + last + " of " + key + " was left out, and nothing follows, " + where);
     }
 
-    /** Whether a later marker was removed: who does not ask for markers hears of neither. */
+    /** Returns whether a later marker was removed. A reader that ignores markers sees neither. */
     private boolean cameBack(Entry entry) {
       return markedAt.getOrDefault(entry.key(), 0L) > entry.revision();
     }

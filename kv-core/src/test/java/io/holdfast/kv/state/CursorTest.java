@@ -125,7 +125,7 @@ class CursorTest {
     assertInstanceOf(Cursor.Batch.Compacted.class, cursor.read(ANY, Long.MAX_VALUE));
   }
 
-  /** The older value is the newest again, and ends by itself, which is told to nobody. */
+  /** The older value becomes the newest again, and expires without an event. */
   @Test
   void shouldReportCompactionWhenTheNewestValueExpiresUnread() {
     bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
@@ -144,7 +144,7 @@ class CursorTest {
     assertEquals(List.of(), read(quick));
   }
 
-  /** Writes a value of {@code a} that has gone, with what it displaced, before anybody reads it. */
+  /** Writes a value of {@code a}. It and the value that it replaced are gone before any read. */
   private void writeWithoutTrace() {
     bench.written(Operation.Put.of("a", Bytes.utf8("gone")).withTtl(Ttl.of(Duration.ofSeconds(1))));
     assertEquals(1, bench.tick(Duration.ofSeconds(1)));

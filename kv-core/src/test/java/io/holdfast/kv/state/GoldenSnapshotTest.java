@@ -116,7 +116,7 @@ class GoldenSnapshotTest {
     }
   }
 
-  /** Something of everything that a snapshot holds. */
+  /** A sample of everything that a snapshot holds. */
   private static StateFixture state() {
     var bench =
         StateFixture.with(

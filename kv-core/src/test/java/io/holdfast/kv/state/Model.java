@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the state machine should do, written for plainness alone. It shares no data structure with
- * the real one, only the vocabulary; {@link ModelIds} has the message ids.
+ * A simple reference implementation of the state machine. It shares value types with the real one,
+ * but no data structure. {@link ModelIds} tracks the message IDs.
  */
 final class Model {
   final TreeMap<String, ModelBucket> buckets = new TreeMap<>();

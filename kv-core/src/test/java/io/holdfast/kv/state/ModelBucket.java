@@ -18,18 +18,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The naive bucket: one list of entries in revision order, searched from end to end for every
- * question.
- */
+/** A naive bucket: one list of entries in revision order, which every query scans. */
 final class ModelBucket {
   final BucketId id;
   final List<Kept> kept = new ArrayList<>();
 
-  /** By live key: the revision that began its life; 0 for a value that came back. */
+  /** The creation revision of each live key, or 0 if an older value became current again. */
   final Map<String, Long> births = new HashMap<>();
 
-  /** By the ids of sources. */
+  /** Keyed by source ID. */
   final Map<String, SourcePosition> copied = new HashMap<>();
 
   private final List<LeaseRef> ended = new ArrayList<>();
@@ -82,7 +79,7 @@ final class ModelBucket {
     return isLive(lease.key()) && births.getOrDefault(lease.key(), 0L) == lease.revision();
   }
 
-  /** What goes in the same step as {@code operation}. */
+  /** Returns the entries that {@code operation} removes. */
   List<Kept> displaced(Operation operation) {
     if (operation instanceof Operation.Put put && put.rollup() == Operation.Rollup.BUCKET) {
       return kept;
@@ -97,7 +94,7 @@ final class ModelBucket {
     return all.size() >= config.history() ? all.subList(0, 1) : List.of();
   }
 
-  /** Whether they take everything away that was there before. */
+  /** Returns whether they remove all earlier entries. */
   static boolean endAll(List<Operation> operations) {
     return operations.stream()
         .anyMatch(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The naive memory of message ids: a list of all that was answered. */
+/** A naive table of message IDs: a list of all answered requests. */
 final class ModelIds {
   private record Answered(BucketId bucket, Command.Write write, Outcome outcome, long leaseNanos) {}
 

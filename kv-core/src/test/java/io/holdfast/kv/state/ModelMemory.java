@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How much of the quota the remembered requests of the {@link Model} take. What is forgotten goes
- * when a request with an id comes, or time advances.
+ * Computes the quota that the {@link Model}'s remembered requests use. Expired ones are removed
+ * when a request with an ID arrives, or time advances.
  */
 final class ModelMemory {
   private record Client(BucketId bucket, String name) {}

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The quota of the {@link Model}: counts everything anew for every question. */
+/** The quota of the {@link Model}, recomputed for every query. */
 final class ModelQuota {
   private final Map<String, ModelBucket> buckets;
   final ModelMemory memory = new ModelMemory();

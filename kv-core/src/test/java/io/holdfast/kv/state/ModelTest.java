@@ -130,7 +130,7 @@ class ModelTest {
       return expected;
     }
 
-    /** Now and then so much that answers to requests are forgotten, too. */
+    /** Sometimes long enough for remembered outcomes to expire too. */
     private long passes() {
       if (random.nextInt(40) == 0) {
         return MessageId.Request.SHORTEST_MEMORY.toNanos() / 2;

@@ -20,10 +20,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Commands that meet each other often: few keys, few leases, revisions near the last, lives of a
- * few ticks.
- */
+/** Generates commands that often conflict: few keys and leases, recent revisions and short TTLs. */
 final class RandomCommands {
   static final long TERM = 3;
   static final long TICK_NANOS = 100_000_000;
@@ -99,7 +96,7 @@ final class RandomCommands {
     return write;
   }
 
-  /** A filter that some keys match, often. */
+  /** Returns a filter that usually matches some keys. */
   String filter() {
     return random.nextBoolean() ? pick(FILTERS) : pick(KEYS);
   }

@@ -22,10 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * A state machine with one bucket on a bench: applies commands at lease times that the test sets by
- * hand.
- */
+/** A state machine with one bucket. Applies commands at lease times that the test sets. */
 final class StateFixture {
   static final String BUCKET = "bench";
   static final long TERM = 7;
@@ -36,7 +33,7 @@ final class StateFixture {
 
   private StateFixture() {}
 
-  /** With a bucket of every default. */
+  /** Uses a bucket with default settings. */
   static StateFixture plain() {
     return with(BucketConfig.builder(BUCKET));
   }
@@ -48,7 +45,7 @@ final class StateFixture {
     return bench;
   }
 
-  /** Lease time from now on. */
+  /** Sets the lease time of later commands. */
   StateFixture at(Duration leaseTime) {
     now = leaseTime;
     return this;

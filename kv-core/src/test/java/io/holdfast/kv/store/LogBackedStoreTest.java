@@ -109,7 +109,7 @@ class LogBackedStoreTest {
     reads.forEach(read -> assertFailed(UnavailableException.class, read.toCompletableFuture()));
   }
 
-  /** The state may be half changed then, so that even a read that asks nobody must not use it. */
+  /** The state may be partly changed, so even a local read must not use it. */
   @Test
   void shouldFailEveryReadAfterTheStateMachineFails() throws Exception {
     bucket.put("a", Bytes.utf8("1"));

@@ -22,7 +22,7 @@ final class PausableLog implements CommandLog {
     this.log = log;
   }
 
-  /** From now on nothing is answered. */
+  /** Holds back all further replies. */
   void hold() {
     holding = true;
   }
@@ -37,7 +37,7 @@ final class PausableLog implements CommandLog {
     return upgraded;
   }
 
-  /** Answers what was held, and everything after. */
+  /** Delivers the held replies, and stops holding. */
   void release() {
     holding = false;
     List.copyOf(held).forEach(Runnable::run);

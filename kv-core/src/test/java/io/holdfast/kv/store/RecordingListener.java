@@ -7,9 +7,7 @@ import io.holdfast.kv.WatchListener;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Writes down what a watch tells it, in short words. Confined to the thread of a manual scheduler.
- */
+/** Records a watch's events as short strings. Confined to the thread of a manual scheduler. */
 final class RecordingListener implements WatchListener {
   final List<String> heard = new ArrayList<>();
 

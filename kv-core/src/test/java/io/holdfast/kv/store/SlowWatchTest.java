@@ -29,13 +29,13 @@ class SlowWatchTest {
   private static final int WRITES = 16_000;
   private static final int VALUE_BYTES = 16 * 1024;
 
-  /** What is written is eight times as much; what is kept of it is next to nothing. */
+  /** The test writes eight times this much, and the bucket retains almost none of it. */
   private static final long MAX_BYTES = 32L << 20;
 
   /**
-   * A slow watch is a place in what is kept, not a queue: however much is written meanwhile, it
-   * costs the same, and holds up neither writers nor other watches. When its listener comes back it
-   * is told the newest of every key.
+   * A slow watch is a position in the retained entries, not a queue. Its cost does not grow with
+   * the writes, and it delays neither writers nor other watches. When its listener resumes, it
+   * receives the newest entry of every key.
    */
   @Test
   void shouldUseBoundedMemoryWhileAListenerBlocks() throws Exception {
@@ -73,7 +73,7 @@ class SlowWatchTest {
     }
   }
 
-  /** Is held up at its first entry, and counts down at the last one. */
+  /** Blocks at its first entry, and counts down at the last one. */
   private record Stuck(CountDownLatch goOn, AtomicInteger stuck, CountDownLatch caughtUp)
       implements WatchListener {
     @Override
@@ -96,7 +96,7 @@ class SlowWatchTest {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (!holds.getAsBoolean()) {
       assertTrue(System.nanoTime() < end, what);
-      TimeUnit.MILLISECONDS.sleep(1); // between two looks; bounded above
+      TimeUnit.MILLISECONDS.sleep(1); // polling interval; the loop is bounded
     }
   }
 

@@ -46,10 +46,7 @@ public final class ManualScheduler implements Scheduler {
     return () -> timers.remove(timer);
   }
 
-  /**
-   * Runs everything that is due within {@code duration}, each at its time, and ends that much
-   * later.
-   */
+  /** Advances time by {@code duration}, and runs each task when it is due. */
   public void advance(Duration duration) {
     long end = nowNanos + duration.toNanos();
     runReady();
@@ -62,7 +59,7 @@ public final class ManualScheduler implements Scheduler {
     nowNanos = end;
   }
 
-  /** Runs the tasks that wait for no time, and those that they bring. */
+  /** Runs the tasks that have no delay, including those that they add. */
   public void runReady() {
     for (Runnable task = ready.poll(); task != null; task = ready.poll()) {
       task.run();
@@ -75,7 +72,7 @@ public final class ManualScheduler implements Scheduler {
     advance(Duration.ZERO);
   }
 
-  /** Timers that wait. */
+  /** Returns the number of pending timers. */
   public int timers() {
     return timers.size();
   }

@@ -58,7 +58,7 @@ class ThreadSchedulerTest {
     task.run();
   }
 
-  /** As the JVM says it. */
+  /** The JVM's own message. */
   private static OutOfMemoryError noThread() {
     return new OutOfMemoryError("unable to create native thread");
   }
@@ -138,7 +138,7 @@ class ThreadSchedulerTest {
     }
   }
 
-  /** With a queue and no thread it queues the task first, and throws then. */
+  /** A pool with a queue and no thread first queues the task, and then throws. */
   @Test
   void shouldRunATaskOnceWhenThePoolQueuedItButFailedToStartAThread() throws InterruptedException {
     var pool =

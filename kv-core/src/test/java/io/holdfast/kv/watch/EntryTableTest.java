@@ -25,7 +25,7 @@ class EntryTableTest {
 
   private final EntryTable table = new EntryTable(new BucketId("bucket", 1), CONFIG, Instant.EPOCH);
 
-  /** A change that its writer never ends must not hold its readers for ever. */
+  /** A change that is never completed must not block readers forever. */
   @Test
   void shouldFailWaitingReadersWhenTheWriterFails() throws Exception {
     table.insert(Stored.entry("key", 1));
@@ -47,7 +47,9 @@ class EntryTableTest {
     }
   }
 
-  /** Half of a transaction has displaced one key: without its other half, no state is whole. */
+  /**
+   * Half of a transaction has replaced one key, so no state is consistent without the other half.
+   */
   @Test
   void shouldReportPendingEntriesWhileATransactionIsBeingWritten() {
     table.insert(Stored.entry("a", 1));
@@ -71,7 +73,7 @@ class EntryTableTest {
     }
   }
 
-  /** The same for whoever is not shown what has displaced it. */
+  /** This also holds for a reader that does not see the replacing entry. */
   @Test
   void shouldCountAnUnfinishedDeleteAsPendingWhenMarkersAreOmitted() {
     table.insert(Stored.entry("a", 1));
@@ -88,7 +90,7 @@ class EntryTableTest {
     }
   }
 
-  /** Who asks before the first read must not take the rest for the whole. */
+  /** Even before the first read, the remaining entries must not pass for a complete state. */
   @Test
   void shouldCountUnpublishedEntriesAsPending() {
     table.insert(Stored.entry("a", 1));

@@ -76,7 +76,7 @@ class RevisionTreeTest {
     captures.forEach((captured, then) -> assertEquals(then, List.copyOf(captured)));
   }
 
-  /** What an old leaf lacks is found although a walk still stands in it. */
+  /** An entry that an old leaf lacks is found even while an iteration is still in that leaf. */
   @Test
   void shouldIterateOverEntriesAddedAfterASnapshot() {
     var tree = new RevisionTree();

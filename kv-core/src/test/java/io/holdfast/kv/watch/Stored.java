@@ -9,7 +9,7 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.Ttl;
 
-/** Entries for tests of what keeps them. */
+/** Creates entries for tests of the data structures that store them. */
 final class Stored {
   private static final BucketId BUCKET = new BucketId("bucket", 1);
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A process that stands for election, and works from its election to its revocation. */
+/** A process that campaigns, and works from its election until its revocation. */
 final class Candidate implements TermListener {
   static final String OFFICE = "office";
 
@@ -58,7 +58,7 @@ final class Candidate implements TermListener {
     return candidacy;
   }
 
-  /** Closes the candidacy and stands anew at once, while the old one may still lead. */
+  /** Closes the candidacy and campaigns again at once, while the old one may still lead. */
   void standAnew() {
     var unused = candidacy.closeAsync();
     candidacy = stand();
@@ -80,7 +80,7 @@ final class Candidate implements TermListener {
   }
 
   /**
-   * The term whose work goes on at {@code now} though nothing has kept it from hearing of its end.
+   * Returns the term that is still working at {@code now}, although nothing delayed its revocation.
    */
   @Nullable Leadership working(Duration now) {
     return process.scheduler().running() && !resumed.equals(now) ? working : null;

@@ -12,9 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * One schedule: candidates stand while faults happen and owners change their minds; then faults
- * stop, and each has to lead once all others stand back; then everything closes and nothing may be
- * left.
+ * Runs one schedule. Candidates campaign and resign under faults. After the faults, each must lead
+ * once all others withdraw. Finally everything closes, and nothing may remain.
  */
 final class ElectionSimulation {
   private static final Duration BOUND = Duration.ofSeconds(60);
@@ -39,7 +38,7 @@ final class ElectionSimulation {
     this.witness = new Witness(world);
   }
 
-  /** What one schedule came to. */
+  /** The result of one schedule. */
   record Report(List<String> violations, long terms, long losses, List<String> trace) {}
 
   static Report run(SimulatedWorld world) {
@@ -90,7 +89,7 @@ final class ElectionSimulation {
     planNext();
   }
 
-  /** What comes of it is for the witness to judge. */
+  /** The witness checks the outcome. */
   private static void begin(CompletableFuture<?> unused) {}
 
   private String another() {
@@ -121,7 +120,7 @@ final class ElectionSimulation {
     world.time().schedule(upToTwiceTheTtl(), () -> victim.candidacy().resume());
   }
 
-  /** Lets end what faults have begun, pauses and late requests included. */
+  /** Waits for the effects of the faults to end, including pauses and late requests. */
   private void calmDown() {
     calm = true;
     world.faults(scenario.faults().withoutLosses());
@@ -145,7 +144,7 @@ final class ElectionSimulation {
     if (entry != null) {
       witness.violation(entry + " is left after everything was closed");
     }
-    // The server has its own rhythm, and the minute may begin anywhere in it.
+    // The minute may begin anywhere in the server's own cycle.
     int more = tasksInAMinute(world) - tasksInAMinute(SimulatedWorld.of(1)) - 1;
     if (more > 0) {
       witness.violation(more + " tasks run in a minute after everything was closed");

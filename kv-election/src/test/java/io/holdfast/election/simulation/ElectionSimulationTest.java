@@ -40,7 +40,7 @@ class ElectionSimulationTest {
   @Test
   @Tag("G50")
   @Tag("extended")
-  void shouldRunOrReportEveryPartitionBesideBadWorkers() throws IOException {
+  void shouldRunOrReportEveryPartitionDespiteBadWorkers() throws IOException {
     check(BadDeploymentSimulation::run, SCHEDULES / 2);
   }
 

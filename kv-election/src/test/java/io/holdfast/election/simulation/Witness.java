@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Judges a schedule, by the log and by what the candidates' listeners are told. */
+/** Checks a schedule against the log and the candidates' notifications. */
 final class Witness implements LogObserver {
   private final SimulatedWorld world;
   private final List<Candidate> candidates = new ArrayList<>();
@@ -53,7 +53,9 @@ final class Witness implements LogObserver {
     violations.add("at " + world.time().elapsed() + ": " + what);
   }
 
-  /** At each grant of the office, nobody works any more who could know that its term is over. */
+  /**
+   * When a leader is elected, no process that could know that its term has ended is still working.
+   */
   @Override
   public void applied(EntryHeader header, Command command, Outcome outcome, StoreView after) {
     var bucket = after.bucket(Elections.BUCKET);

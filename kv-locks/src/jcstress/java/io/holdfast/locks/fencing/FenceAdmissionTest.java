@@ -22,7 +22,7 @@ public class FenceAdmissionTest {
     try {
       guard.admit(new FencingToken(1, 1));
     } catch (StaleTokenException refused) {
-      // The later one was here before.
+      // The later holder arrived first.
     }
   }
 

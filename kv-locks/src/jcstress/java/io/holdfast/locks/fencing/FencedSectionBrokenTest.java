@@ -24,7 +24,7 @@ public class FencedSectionBrokenTest {
       guard.admit(new FencingToken(1, 1));
       value = 1;
     } catch (StaleTokenException refused) {
-      // The later one was here before.
+      // The later holder arrived first.
     }
   }
 

@@ -32,7 +32,7 @@ public class FencedSectionTest {
     try {
       guard.call(token, () -> value = written);
     } catch (StaleTokenException refused) {
-      // The later one was here before.
+      // The later holder arrived first.
     } catch (InterruptedException e) {
       throw new IllegalStateException("nobody interrupts actors", e);
     }

@@ -24,7 +24,7 @@ record Database(String url) {
         : Stream.of(new Database(own));
   }
 
-  /** This database under a name that nobody else uses. */
+  /** Returns this database under a unique name. */
   Database fresh() {
     return new Database(url.replace("NAME", UUID.randomUUID().toString()));
   }
@@ -33,7 +33,7 @@ record Database(String url) {
     return DriverManager.getConnection(url);
   }
 
-  /** Makes the tables anew. */
+  /** Recreates the tables. */
   static void begin(Connection connection, String... creations) throws SQLException {
     for (String table : TABLES) {
       run(connection, "DROP TABLE IF EXISTS " + table);

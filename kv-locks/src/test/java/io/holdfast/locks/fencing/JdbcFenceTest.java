@@ -78,7 +78,7 @@ class JdbcFenceTest {
     assertEquals("sent", state(42));
   }
 
-  /** Some databases go on to show the row as it was when the transaction began to read. */
+  /** Some databases keep returning the row as it was at the transaction's first read. */
   @Test
   void shouldRejectAStaleTransactionThatReadTheRowEarlier() throws SQLException {
     invoices.put(connection, 42, OLD, Map.of("state", "open"));
@@ -127,7 +127,7 @@ class JdbcFenceTest {
         InvalidArgumentException.class, () -> FenceTable.admit(connection, "month/12", NEW));
   }
 
-  /** What violates another constraint is the caller's to know, and its transaction goes on. */
+  /** A violation of another constraint reaches the caller, whose transaction continues. */
   @Test
   void shouldPropagateDatabaseErrors() throws SQLException {
     invoices.put(connection, 1, OLD, Map.of("state", "open", "note", "taken"));

@@ -64,7 +64,10 @@ class StaleWritersTest {
     connection.close();
   }
 
-  /** Each writes on until it is refused; the last one until it has written as much as any. */
+  /**
+   * Each holder writes until it is refused. The last stops when it has written as much as any
+   * other.
+   */
   @Test
   void shouldRejectAllWritesOfAHolderAfterALaterHolderHasWritten() throws Exception {
     var begun = new ArrayList<CountDownLatch>();
@@ -124,7 +127,7 @@ class StaleWritersTest {
     }
   }
 
-  /** Once more after each deadlock, of which there are at most as many as other holders. */
+  /** Retries after each deadlock. There are at most as many as there are other holders. */
   private static void put(Connection own, int row, int holder) throws SQLException {
     for (int tries = HOLDERS; ; tries--) {
       try {

@@ -5,9 +5,9 @@ import io.holdfast.locks.simulation.SharedTable.Standing;
 import java.util.Comparator;
 
 /**
- * Whoever is admitted finds room: a writer nobody, a reader no writer, a permit one that is free;
- * nobody passes those who wait, except that readers pass readers, and preferred writers do too; and
- * sessions that have ended neither hold nor wait.
+ * Checks each admission. A writer needs no holders, a reader needs no writer, and a permit must be
+ * free. Only readers and preferred writers overtake waiters, and only waiting readers. Ended
+ * sessions neither hold nor wait.
  */
 final class AdmissionsFollowTheRules implements SharedChecker {
   private final Violations violations;
@@ -21,7 +21,7 @@ final class AdmissionsFollowTheRules implements SharedChecker {
     if (!table.isAlive(holder.lease()) || !holder.owned()) {
       violations.add("SESSION", holder + " is not kept by a living session");
     }
-    // A writer that is about to be released may have made a reader of itself.
+    // A writer that is about to be released may have downgraded to a reader.
     boolean downgrade =
         !holder.writes()
             && before.holders().stream()

@@ -20,7 +20,7 @@ final class AlteredStore {
     return withBuckets(real, bucket -> altered(bucket, alteration));
   }
 
-  /** A store in which each creation of a key writes it, whatever is there. */
+  /** Returns a store in which a create overwrites an existing key. */
   static KeyValueStore overwriting(KeyValueStore real) {
     return withBuckets(real, AlteredStore::overwriting);
   }

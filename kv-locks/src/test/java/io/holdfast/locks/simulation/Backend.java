@@ -13,7 +13,7 @@ enum Backend {
     }
   },
 
-  /** A NATS server that does not tell what has expired. */
+  /** A NATS server that does not report expiry. */
   NATS_2_9 {
     @Override
     KeyValueStore store(SimulatedClient client) {
@@ -30,7 +30,7 @@ enum Backend {
 
   abstract KeyValueStore store(SimulatedClient client);
 
-  /** Whether each lock is its own lease there, and the order of waiters not certain. */
+  /** Whether each lock is its own lease, and the order of waiters is not guaranteed. */
   boolean plain() {
     return this != HOLDFAST;
   }

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Processes meet at one barrier. The log shows that all who came since the last round go on in one
- * entry, as many as there must be, each with a lease that is alive; and those are told so, while
- * the others are told that the round is broken.
+ * Processes meet at one barrier. One log entry must release all parties that arrived since the last
+ * round, in the required number and with live leases. Those parties pass, and the others learn that
+ * the round is broken.
  */
 final class BarrierPlay implements Play {
   private static final String WAITING = "barrier.b.waiting.";
@@ -22,7 +22,7 @@ final class BarrierPlay implements Play {
   private final Set<String> leases = new HashSet<>();
   private final Set<String> waiting = new HashSet<>();
 
-  /** Who has come since the last round has ended, also where one is gone by now. */
+  /** The parties that have arrived since the last round, including those that have left. */
   private final Set<String> came = new HashSet<>();
 
   private int passed;

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One process whose threads take locks, work on what they protect, and give them back, each in a
- * way drawn anew. When told to finish, each thread takes one last lock, however long that takes.
+ * A process whose threads acquire locks, work on the resource and release them, in random ways. To
+ * finish, each thread acquires one last lock without a timeout.
  */
 final class Contender implements Victim {
   private final SimulatedClient process;
@@ -35,10 +35,10 @@ final class Contender implements Victim {
   private Duration clingingUntil = Duration.ZERO;
 
   /**
-   * A process whose threads do nothing before {@link #start}.
+   * Creates a process whose threads are idle until {@link #start}.
    *
-   * @param store as it reaches it
-   * @param resting whether its locks may have a shortest time
+   * @param store the store as this process sees it
+   * @param resting whether its locks may have a minimum hold time
    */
   Contender(
       SimulatedClient process,
@@ -69,7 +69,7 @@ final class Contender implements Victim {
     return process;
   }
 
-  /** From now on each thread that comes to its next lock makes it the last. */
+  /** Makes each thread's next lock its last. */
   void finish() {
     finishing = true;
   }
@@ -169,7 +169,7 @@ final class Contender implements Victim {
             });
   }
 
-  /** Reads what the lock protects, thinks for a while, writes it back, and gives back the lock. */
+  /** Reads the resource, waits for a while, writes it back and releases the lock. */
   private void hold(MutexHandle held, Duration shortest, Runnable afterwards) {
     handles.add(held);
     witnesses.given(process.name(), held);
@@ -180,7 +180,7 @@ final class Contender implements Victim {
         held.token(),
         seen -> {
           if (held.held()) {
-            // No second look after the thought: this is the program that needs fencing.
+            // The hold is not checked again after the wait, so this program needs fencing.
             scheduler.schedule(
                 drawThought(), () -> resource.write(process, held.token(), seen, giveBack));
           } else {
@@ -211,7 +211,7 @@ final class Contender implements Victim {
                 });
   }
 
-  /** The process ends all it has and begins anew. */
+  /** The process closes everything and starts again. */
   private void restart(Runnable afterwards) {
     var unused = locks.closeAsync();
     locks = open();

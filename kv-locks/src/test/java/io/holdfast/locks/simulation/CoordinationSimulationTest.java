@@ -82,7 +82,7 @@ class CoordinationSimulationTest {
       }
     };
 
-    /** What is broken where vital conditions are missing. */
+    /** The rule that breaks if essential conditions are missing. */
     private final String rule;
 
     Recipe(String rule) {
@@ -91,7 +91,7 @@ class CoordinationSimulationTest {
 
     abstract Play play(Fleet fleet);
 
-    /** Whether its transactions must not do without {@code condition}. */
+    /** Returns whether its transactions need {@code condition}. */
     abstract boolean isVital(Condition condition);
 
     Transaction defect(Transaction transaction) {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** What processes contend for, and what they do with it besides holding it. */
 enum Discipline {
-  /** Read-write locks, whose writers sometimes go on as readers; in some they pass readers. */
+  /** Read-write locks whose writers sometimes downgrade. Some of the locks prefer writers. */
   READ_WRITE {
     @Override
     Turn draw(Locks locks, int name, SplittableRandom random) {
@@ -40,7 +40,7 @@ enum Discipline {
     }
   };
 
-  /** What the names of those locks begin with whose writers pass readers. */
+  /** The name prefix of the locks that prefer writers. */
   static final String WRITERS_FIRST = "W";
 
   /**
@@ -50,6 +50,6 @@ enum Discipline {
    */
   record Turn(Acquirable wanted, Function<Hold, CompletableFuture<Hold>> work) {}
 
-  /** A turn with something of the {@code name}th name. */
+  /** Returns a turn on the lock with the number {@code name}. */
   abstract Turn draw(Locks locks, int name, SplittableRandom random);
 }

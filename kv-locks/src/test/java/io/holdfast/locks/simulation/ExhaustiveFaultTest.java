@@ -29,7 +29,7 @@ class ExhaustiveFaultTest {
   private static final int ORDERS =
       Integer.getInteger("holdfast.orders", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
 
-  /** More requests are sent after a fault, which may meet with another one. */
+  /** A fault causes more requests, which can suffer another fault. */
   private static final int MORE_REQUESTS = 6;
 
   @ParameterizedTest

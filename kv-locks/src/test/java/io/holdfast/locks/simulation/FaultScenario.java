@@ -27,7 +27,7 @@ final class FaultScenario {
     UNANSWERED(Fate.UNANSWERED),
     DOUBLED(Fate.DOUBLED),
 
-    /** The request arrives, and its sender stands still until its lease has long ended. */
+    /** The request arrives, and its sender pauses until long after its lease has ended. */
     PAUSED(Fate.DELIVERED);
 
     private final Fate fate;
@@ -37,7 +37,7 @@ final class FaultScenario {
     }
   }
 
-  /** What one run came to. */
+  /** The result of one run. */
   record Report(List<String> violations, int requests, List<String> trace) {}
 
   private static final Duration LEASE_TTL = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ final class FaultScenario {
   private static final Duration LONGEST_PLAY = Duration.ofSeconds(60);
   private static final Duration AGEING = Duration.ofSeconds(45);
 
-  /** Late ones come around the end of a lease. */
+  /** Late requests arrive around the end of a lease. */
   private static final FaultPlan NETWORK =
       new FaultPlan(
           Duration.ofMillis(5),
@@ -118,7 +118,7 @@ final class FaultScenario {
     return new Report(witnesses.violations.found(), played, world.trace().lines());
   }
 
-  /** One process, which goes on until it has had each of its locks. */
+  /** A process that runs until it has held each of its locks. */
   private final class Player {
     private final SimulatedClient process;
     private final Locks locks;

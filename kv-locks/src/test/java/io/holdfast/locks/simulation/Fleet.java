@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Some processes that play with one recipe while faults happen. Then faults stop, and the finale
- * has to come to an end; then everything closes, and nothing may be left but what the play says.
+ * Processes that use one recipe under faults. After the faults, the finale must complete. Then
+ * everything closes, and only the keys that the play allows may remain.
  */
 final class Fleet {
   private static final String BUCKET = MutexSimulation.BUCKET;
@@ -47,7 +47,7 @@ final class Fleet {
     observe();
   }
 
-  /** What one schedule came to. */
+  /** The result of one schedule. */
   record Report(List<String> violations, long turns, List<String> trace) {}
 
   /** Plays one schedule; {@code alteration} of each transaction plants a defect. */
@@ -91,7 +91,7 @@ final class Fleet {
       return process;
     }
 
-    /** Faults strike it the more often until {@code end}. */
+    /** Makes faults hit this process more often until {@code end}. */
     <T> CompletableFuture<T> engage(CompletableFuture<T> end) {
       engaged++;
       return end.whenComplete((value, error) -> engaged--);
@@ -104,7 +104,7 @@ final class Fleet {
 
     @Override
     public void cling(Duration time) {
-      // How long anything lasts is up to the play.
+      // The play decides all durations.
     }
 
     /** Runs {@code task} in this process after {@code longest} at the latest. */
@@ -186,7 +186,7 @@ final class Fleet {
     nemesis.stop();
     calm = true;
     world.faults(scenario.faults().withoutLosses());
-    // Ends what faults have begun: turns, requests that nothing will answer, late ones.
+    // Ends the effects of the faults: open turns, unanswered requests and late requests.
     world.time().advance(Duration.ofSeconds(10));
   }
 

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * G30, no lost wake-up: once faults have stopped, a lock that somebody waits for is not left free
- * longer than one waiter needs to look again by itself.
+ * G30, no lost wake-up: after the faults, a lock with waiters stays free no longer than a waiter
+ * needs to poll again.
  */
 final class FreeLocksAreTaken implements LockChecker {
   private final Violations violations;
@@ -21,7 +21,7 @@ final class FreeLocksAreTaken implements LockChecker {
     this.world = world;
   }
 
-  /** Faults have stopped: {@code longest} is what may pass from now on. */
+  /** Call when the faults have stopped. From then on, {@code longest} is the limit. */
   void calm(Duration longest) {
     calmSince = world.time().elapsed();
     bound = longest;

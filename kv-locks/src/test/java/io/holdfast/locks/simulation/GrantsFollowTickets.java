@@ -1,8 +1,6 @@
 package io.holdfast.locks.simulation;
 
-/**
- * G30: a lock goes to the oldest ticket; only where nobody waits may a request pass without one.
- */
+/** G30: a lock is granted to the oldest ticket, and without a ticket only if the queue is empty. */
 final class GrantsFollowTickets implements LockChecker {
   private final Violations violations;
 

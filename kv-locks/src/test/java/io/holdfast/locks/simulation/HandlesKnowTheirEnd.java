@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * At the virtual instant at which the log takes a hold away, its handle says by itself that it is
- * not held; and no two handles share a token.
+ * Checks that a handle already reports that it is not held when the log removes its hold, and that
+ * no two handles share a token.
  */
 final class HandlesKnowTheirEnd implements SharedChecker {
   private final Violations violations;

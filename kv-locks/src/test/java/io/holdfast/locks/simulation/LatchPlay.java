@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One latch is counted down by calls, of which each counts once, and others by the parts of a work
- * that several may do. Whoever waits goes on only when the log says that nothing is left.
+ * One latch counts calls, once each. Others count the parts of a task, which several processes may
+ * complete. A waiter passes only when the log shows a count of zero.
  */
 final class LatchPlay implements Play {
   private static final String BY_CALLS = "calls";

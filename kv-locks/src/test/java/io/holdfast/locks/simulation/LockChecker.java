@@ -1,6 +1,6 @@
 package io.holdfast.locks.simulation;
 
-/** Looks at the lock table after each log entry that changed it, before any client hears of it. */
+/** Checks the lock table after each log entry that changes it, before any client is notified. */
 interface LockChecker {
   /** {@code grant} has just been written; the table still shows the tickets from before. */
   default void granted(LockTable.Grant grant, LockTable before) {}

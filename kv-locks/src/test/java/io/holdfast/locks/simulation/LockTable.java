@@ -37,9 +37,9 @@ final class LockTable implements LogObserver {
   }
 
   /**
-   * A lock given to an attempt of a session.
+   * A lock granted to an attempt of a session.
    *
-   * @param resting whether it was given back, and only stays taken until its time has come
+   * @param resting whether it was released, and stays taken only for its minimum hold time
    */
   record Grant(
       String lock,
@@ -101,7 +101,7 @@ final class LockTable implements LogObserver {
     return queues.computeIfAbsent(lock, unused -> new TreeMap<>());
   }
 
-  /** The locks that anybody waits for. */
+  /** Returns the locks that have waiters. */
   List<String> awaited() {
     return queues.entrySet().stream()
         .filter(queue -> !queue.getValue().isEmpty())

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * G29: at the virtual instant at which the log takes a lock from a holder, for whatever reason, the
- * holder's handle says by itself that it is not held; and a loss is told to listeners exactly once.
+ * G29: when the log takes a lock from a holder for any reason, the handle already reports that it
+ * is not held. Listeners are notified of a loss exactly once.
  */
 final class LossIsNoticedInTime implements LockChecker {
   private final Violations violations;
@@ -51,7 +51,7 @@ final class LossIsNoticedInTime implements LockChecker {
     }
   }
 
-  /** At the end, when everybody alive had the time to be told. */
+  /** Call at the end, once every live process has had time to be notified. */
   void finish(List<MutexHandle> ofTheLiving) {
     for (var handle : ofTheLiving) {
       int expected = handle.state() instanceof HoldState.Lost ? 1 : 0;

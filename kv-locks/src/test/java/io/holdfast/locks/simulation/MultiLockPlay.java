@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Two or three of four mutexes at a time, named in any order. As long as a handle says that it
- * holds them, the log names it for each; and nobody waits for ever.
+ * Acquires two or three of four mutexes at a time, in any order. While a handle reports that it
+ * holds them, the log must agree for each. No caller may wait forever.
  */
 final class MultiLockPlay implements Play, LockChecker {
   private static final int LOCKS = 4;

@@ -20,13 +20,15 @@ final class MutexSimulation {
   /** The bucket that locks use unless told otherwise. */
   static final String BUCKET = "locks";
 
-  /** Longest life of what the protocol leaves for late requests: markers of tickets. */
+  /** The maximum lifetime of the ticket markers that guard against late requests. */
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
-  /** An event, a look, a try that finds itself too early, and another look and try. */
+  /** An event, a read, an attempt that comes too early, and another read and attempt. */
   private static final int MESSAGES_TO_TAKE = 9;
 
-  /** More than any that was set in the schedule, be it cancelled or of a dead process. */
+  /**
+   * Longer than any timer of the schedule, including cancelled ones and those of dead processes.
+   */
   private static final Duration LONGEST_TIMER = Duration.ofHours(2);
 
   private final SimulatedWorld world;
@@ -58,7 +60,7 @@ final class MutexSimulation {
     return new MutexSimulation(world, sabotage, backend).run();
   }
 
-  /** What one schedule came to. */
+  /** The result of one schedule. */
   record Report(
       List<String> violations,
       long grants,
@@ -104,8 +106,8 @@ final class MutexSimulation {
   }
 
   /**
-   * Lets end what faults have begun: outages of the server, requests that nothing will answer, and
-   * late ones on their way, since a late renewal keeps a dead client's place for a time to live.
+   * Waits for the effects of the faults to end: outages, unanswered requests and late requests. A
+   * late renewal keeps a dead client's place for another TTL.
    */
   private void settle() {
     var faults = scenario.faults();
@@ -121,13 +123,14 @@ final class MutexSimulation {
   }
 
   /**
-   * What {@code docs/contributing/lock-protocol.md} promises for a lock that is free while somebody
-   * waits: one time to live, after which a waiter looks again in any case and the lease of a dead
-   * one ahead of it has ended, and the messages of looking and taking.
+   * Returns how long {@code docs/contributing/lock-protocol.md} lets a lock with waiters stay free:
+   * one TTL, plus the messages to read and acquire it. After a TTL, a waiter has polled, and the
+   * lease of a dead waiter ahead of it has ended.
    */
   private Duration longestWakeUp() {
     var ttl = scenario.leaseTtl();
-    // There a waiter may look shortly before a dead one ahead of it expires, and then again.
+    // On that backend, a waiter may poll just before a dead one ahead of it expires, and must poll
+    // again.
     var looks = backend.plain() ? ttl.plus(ttl.dividedBy(10)) : ttl;
     return looks.plus(scenario.faults().delay().multipliedBy(MESSAGES_TO_TAKE));
   }
@@ -150,7 +153,7 @@ final class MutexSimulation {
     checkEverythingStops();
   }
 
-  /** What is closed or dead has no timers that begin anew: nothing is due some time. */
+  /** Closed and dead clients set no new timers, so eventually nothing is due. */
   private void checkEverythingStops() {
     world.server().kill();
     world.time().advance(LONGEST_TIMER);

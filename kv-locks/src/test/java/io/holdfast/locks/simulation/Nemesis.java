@@ -9,16 +9,16 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Does harm at drawn times: to processes, to connections, to the server and to clocks.
+ * Injects faults into processes, connections, the server and clocks at random times.
  *
- * @param <V> what contends in each process
+ * @param <V> the contender in each process
  */
 final class Nemesis<V extends Victim> {
   private static final long MILLION = 1_000_000;
 
   /**
-   * How far each of two clocks may be off, as a part of the safety margin: together nearly all of
-   * it, so that a margin which is not kept shows.
+   * The maximum drift of each of two clocks, as a fraction of the safety margin. Together they use
+   * nearly all of it, which exposes a margin that is not kept.
    */
   private static final double WORST_DRIFT = 0.45;
 
@@ -51,7 +51,7 @@ final class Nemesis<V extends Victim> {
     planNext();
   }
 
-  /** Ends all harm that has an end. */
+  /** Ends all temporary faults. */
   void stop() {
     stopped = true;
     for (var contender : contenders) {
@@ -82,8 +82,8 @@ final class Nemesis<V extends Victim> {
   }
 
   /**
-   * Takes a holder out of reach until about the end of its lease, a little before or after, while
-   * it goes on with its work: the moment at which it must know by itself.
+   * Disconnects a working holder until about the end of its lease, when it must detect the loss
+   * without the store.
    */
   private void strikeAHolderAroundExpiry() {
     var holders =

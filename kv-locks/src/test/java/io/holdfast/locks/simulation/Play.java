@@ -6,19 +6,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the processes of a {@link Fleet} do with one recipe, and what the log must show of it. */
 interface Play {
-  /** One thread of {@code member} does something, whatever comes of it; the next turn follows. */
+  /** Runs one turn on a thread of {@code member}. The next turn follows, whatever the outcome. */
   CompletableFuture<?> turn(Fleet.Member member);
 
-  /** What has to come to an end once all faults have. */
+  /** Starts the work that must complete once the faults have ended. */
   List<CompletableFuture<?>> finale(List<Fleet.Member> living);
 
-  /** What one log entry has written to the bucket of the locks, before any client hears of it. */
+  /** Receives one log entry's writes to the lock bucket, before any client is notified. */
   default void changed(List<Entry> changes) {}
 
   /** Checks the state after the finale, while the clients are still open. */
   default void settled(List<Fleet.Member> living) {}
 
-  /** Everything is over; looks at what came of it. */
+  /** Checks the results at the end of the schedule. */
   default void judge() {}
 
   /** Whether {@code key} may be there when every client has been closed. */

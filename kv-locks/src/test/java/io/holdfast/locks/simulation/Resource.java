@@ -27,7 +27,7 @@ final class Resource {
     this.random = random;
   }
 
-  /** What a read found in each of the sets, where it was let in. */
+  /** The result of a read from each set that admitted it. */
   record Seen(Optional<Set<Long>> fenced, Optional<Set<Long>> unfenced) {}
 
   void read(SimulatedClient reader, FencingToken token, Consumer<Seen> answer) {

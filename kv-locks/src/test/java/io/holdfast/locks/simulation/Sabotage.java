@@ -5,9 +5,9 @@ import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.util.List;
 
-/** A planted defect: shows that a checker bites. */
+/** A planted defect, which proves that a checker can fail. */
 interface Sabotage {
-  /** Everything as it should be. */
+  /** No defect. */
   Sabotage NONE = new Sabotage() {};
 
   /** The scenario to play instead. */

@@ -26,8 +26,8 @@ record Scenario(
     FaultPlan faults,
     Duration chaos) {
   /**
-   * What is wrong with clocks; one thing at a time, since the margin is made to cover either clocks
-   * of different rates or the notice of a suspension, not the sum.
+   * The clock fault. Only one applies at a time, because the margin covers either drift or the time
+   * to detect a suspension, but not both.
    */
   enum Clocks {
     TRUE,

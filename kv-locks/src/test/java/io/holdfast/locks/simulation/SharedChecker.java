@@ -1,6 +1,6 @@
 package io.holdfast.locks.simulation;
 
-/** Looks at the table after each log entry that changed it, before any client hears of it. */
+/** Checks the table after each log entry that changes it, before any client is notified. */
 interface SharedChecker {
   /** {@code holder} is admitted by this entry; the table still shows what was before. */
   default void admitted(SharedTable.Place holder, SharedTable.Standing before, SharedTable table) {}

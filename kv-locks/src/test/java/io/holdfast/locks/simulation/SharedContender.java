@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One process whose threads take what others may hold at the same time, and give it back, each in a
- * way drawn anew. When told to finish, each thread takes one last turn, however long that takes.
+ * A process whose threads acquire and release shared locks in random ways. To finish, each thread
+ * takes one last turn without a timeout.
  */
 final class SharedContender implements Victim {
   private final SimulatedWorld world;
@@ -75,7 +75,7 @@ final class SharedContender implements Victim {
     return process;
   }
 
-  /** From now on each thread that comes to its next turn makes it the last. */
+  /** Makes each thread's next turn its last. */
   void finish() {
     finishing = true;
   }

@@ -98,7 +98,7 @@ class SharedDefectsTest {
     fail("nobody noticed a breach of " + rule + " in " + ENOUGH_SCHEDULES + " schedules");
   }
 
-  /** Only where somebody is admitted: a size is changed as it should be. */
+  /** Affects only admissions. Changes of the size work normally. */
   private static Transaction without(Transaction transaction, Predicate<Condition> forgotten) {
     boolean admits =
         transaction.operations().get(0) instanceof Operation.Put put

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A resource that a lock protects: a set that is read, changed and written back as a whole, so that
- * an update between somebody's read and write is lost. A fenced one refuses every token lower than
- * the highest it has seen, at reads, too; an unfenced one takes what comes.
+ * A resource that a lock protects: a set that is read, changed and written back as a whole, so a
+ * concurrent update is lost. A fenced set rejects reads and writes with a token below the highest
+ * it has seen. An unfenced set accepts all.
  */
 final class SharedSet {
   private final boolean fenced;
@@ -37,7 +37,7 @@ final class SharedSet {
     }
   }
 
-  /** What was acknowledged and is not there, sorted. */
+  /** Returns the acknowledged elements that are missing, sorted. */
   Set<Long> lost() {
     var missing = new TreeSet<>(acknowledged);
     missing.removeAll(content);

@@ -50,7 +50,7 @@ final class SharedSimulation {
     sabotage.clocks(world, contenders.stream().map(SharedContender::process).toList());
   }
 
-  /** What one schedule came to. */
+  /** The result of one schedule. */
   record Report(List<String> violations, long grants, List<String> trace) {}
 
   static Report run(SimulatedWorld world, Discipline discipline, Sabotage sabotage) {
@@ -72,7 +72,7 @@ final class SharedSimulation {
     nemesis.stop();
     var faults = scenario.faults();
     world.faults(faults.withoutLosses());
-    // Ends what faults have begun: requests that nothing will answer, and late ones on their way.
+    // Ends the effects of the faults: unanswered requests and late requests.
     world
         .time()
         .advance(

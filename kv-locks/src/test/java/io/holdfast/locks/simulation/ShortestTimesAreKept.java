@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A lock that was released before its shortest time had passed is granted to nobody until then. The
- * clocks of clients and server may run at different rates: a tenth is left for that.
+ * Checks that a lock is not granted again before its minimum hold time has passed. Allows a tenth
+ * of that time for clock drift.
  */
 final class ShortestTimesAreKept implements LockChecker {
   private final Violations violations;
   private final SimulatedWorld world;
   private final Map<FencingToken, Duration> granted = new HashMap<>();
 
-  /** When the next one was granted the lock, by the token of the one before. */
+  /** The time of the next grant, by the previous holder's token. */
   private final Map<FencingToken, Duration> followed = new HashMap<>();
 
   private final Map<FencingToken, Duration> restsUntil = new HashMap<>();

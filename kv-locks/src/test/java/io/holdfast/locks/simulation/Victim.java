@@ -3,13 +3,13 @@ package io.holdfast.locks.simulation;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import java.time.Duration;
 
-/** A process to which harm can be done while it works. */
+/** A process into which faults can be injected while it works. */
 interface Victim {
   SimulatedClient process();
 
-  /** Whether anything of it believes that it holds something. */
+  /** Returns whether any of its threads believes that it holds a lock. */
   boolean holds();
 
-  /** Whoever holds something now goes on with its work for so long, and does not give it back. */
+  /** Makes the current holders keep working for this long before they release. */
   void cling(Duration time);
 }

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that looks at a schedule and judges it. */
+/** All checkers of a schedule. */
 final class Witnesses {
   final Violations violations;
   final LockTable table;
@@ -83,7 +83,7 @@ final class Witnesses {
         });
   }
 
-  /** G27, G30: what everybody has closed, and has had time to age, leaves nothing behind. */
+  /** G27, G30: nothing remains once all clients have closed and their markers have expired. */
   void checkNothingIsLeft(String bucket, Duration waited) {
     var left = world.server().view().bucket(bucket);
     var entry = left == null ? null : left.next(1, ">");

@@ -27,7 +27,7 @@ public class ViolationTurnTest {
   private volatile int first;
   private volatile int second;
 
-  /** What a line would say were left out, and one; 0: no line. */
+  /** The number of suppressed lines that a line would report, plus one, or 0 for no line. */
   private int report() {
     return log.tryAcquire() ? 1 + log.drainSuppressed() : 0;
   }

@@ -176,7 +176,7 @@ class GateTest {
     assertFalse(admits(password("hashed", "correct horse")));
   }
 
-  /** Whoever looks at the time learns neither who there is nor whose password is in clear. */
+  /** Timing reveals neither which users exist nor whose password is stored in plain text. */
   @Test
   void shouldDoEqualHashingWorkForEveryRejectedLogin() {
     assertFalse(admits(password("hashed", "wrong")));

@@ -25,10 +25,10 @@ class AbandonedConsumersTest {
   /** So that 10,000 of them take 20 MiB. */
   private static final long BYTES_EACH = 2 * 1024;
 
-  /** What the heap of a quiet server may differ by between two looks. */
+  /** The allowed difference between two heap measurements of an idle server. */
   private static final long NOISE_BYTES = 1024 * 1024;
 
-  /** They come to rest after a second; collecting takes its time on a busy machine. */
+  /** They become idle after a second, and garbage collection is slow on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that are wrong: each is answered, in its type, and changes nothing. */
+/** Tests that each invalid request gets an error of its response type, and changes nothing. */
 @Timeout(60)
 @Tag("extended")
 class BadRequestsTest {

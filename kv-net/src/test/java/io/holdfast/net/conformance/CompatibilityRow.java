@@ -20,7 +20,9 @@ final class CompatibilityRow {
     return row.matches() ? row.group(1) : "";
   }
 
-  /** The line with the tests that {@code citations} names for it; what is no row stays. */
+  /**
+   * Returns the row with the tests that {@code citations} lists for it. Other lines are unchanged.
+   */
   static String update(String line, SortedMap<String, SortedSet<String>> citations) {
     Matcher row = ROW.matcher(line);
     if (!row.matches()) {

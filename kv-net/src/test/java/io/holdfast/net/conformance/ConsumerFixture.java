@@ -65,7 +65,7 @@ final class ConsumerFixture {
     return message.subject().substring(PREFIX.length());
   }
 
-  /** The status line of a message that has one; empty: it has none. */
+  /** Returns a message's status line, or an empty string if it has none. */
   static String status(Received message) {
     String version = "NATS/1.0";
     String first = message.headers().split("\r\n", 2)[0];

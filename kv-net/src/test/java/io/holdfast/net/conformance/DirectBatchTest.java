@@ -47,7 +47,7 @@ class DirectBatchTest {
     client.send("PUB $JS.API.DIRECT.GET.KV_B _D " + body.length() + "\r\n" + body + "\r\n");
   }
 
-  /** Asks, and takes everything up to the first message that has a status. */
+  /** Sends a request, and reads the replies up to the first one with a status. */
   private List<Received> batch(String body) throws IOException {
     ask(body);
     var messages = new ArrayList<Received>();

@@ -93,7 +93,7 @@ record JsonResponse(String json, Map<String, Object> fields) {
     return error().split(" ", 2)[0];
   }
 
-  /** This answer, which must tell of no error. */
+  /** Asserts that this reply has no error, and returns it. */
   JsonResponse success() {
     if (has("error")) {
       throw new AssertionError("refused: " + json);

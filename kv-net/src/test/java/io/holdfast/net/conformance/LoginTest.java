@@ -161,7 +161,7 @@ class LoginTest {
     assertEquals("<closed>", client.line());
   }
 
-  /** What came in together with the login must not be carried out, nor what came before it. */
+  /** Commands that arrive before or together with the login must not be executed. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -286,7 +286,7 @@ class LoginTest {
         }
       }
     } catch (IOException e) {
-      // The server may close whenever it likes.
+      // The server may close the connection at any time.
     }
   }
 

@@ -96,7 +96,7 @@ class PermissionTest {
     return client.send(publish(subject, replyTo, body)).message().payload();
   }
 
-  /** Every request there is, and the least right that it needs. */
+  /** Every request, with the minimum right that it needs. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

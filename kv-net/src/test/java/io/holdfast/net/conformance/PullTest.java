@@ -118,7 +118,7 @@ class PullTest {
         "NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: 0\r\nNats-Last-Stream: 0\r\n\r\n",
         beat.headers());
     String next = status(wire.next());
-    // How many fit into the time is the machine's business.
+    // How many fit into this time depends on the machine.
     while (next.equals("100 Idle Heartbeat")) {
       next = status(wire.next());
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a bucket stores, sent to plain subscribers as well. */
+/** Tests that stored entries are also published to plain subscribers. */
 @Timeout(60)
 class RepublishTest {
   private final ServerFixture served = ServerFixture.start();

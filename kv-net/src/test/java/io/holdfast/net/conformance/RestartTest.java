@@ -29,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @Tag("W125")
 class RestartTest {
-  /** What changed is written within a second; the rest is a busy machine. */
+  /** Changes are saved within a second. The rest allows for a busy machine. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /** As official clients make them to watch: pushed, in order, in need of no acknowledgement. */
+  /** Like the watch consumers of official clients: push, ordered and without acknowledgements. */
   private static final String WATCH =
       "'deliver_policy':'last_per_subject','ack_policy':'none','max_deliver':1,"
           + "'flow_control':true,'idle_heartbeat':5000000000,'inactive_threshold':300000000000";
@@ -67,7 +67,7 @@ class RestartTest {
     connect();
   }
 
-  /** Writes past the server, which may be down. */
+  /** Writes directly to the store, because the server may be down. */
   private void put(String... keys) throws InterruptedException {
     for (String key : keys) {
       served.store().bucket("B").put(key, Bytes.utf8("value"));
@@ -218,7 +218,7 @@ class RestartTest {
     connect();
     wire.subscribe("_D.w", "7");
 
-    // A client that has 3 and is given 2 makes its consumer anew from revision 4.
+    // A client that has seen 3 and receives 2 recreates its consumer from revision 4.
     Received again = wire.next();
     assertEquals(2, number(again));
     assertEquals(2, revision(again));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class SlowPullTest {
   private static final int MAX_BYTES = 1 << 20;
 
-  /** A consumer that spins takes what the machine has left; one that waits takes nothing. */
+  /** A spinning consumer uses all spare CPU, and a waiting one uses none. */
   private static final double BUSY = 0.1;
 
   @Test
@@ -46,7 +46,7 @@ class SlowPullTest {
     }
   }
 
-  /** Until nothing more is delivered, although much is left: the client takes nothing. */
+  /** Waits until deliveries stop with many left, because the client reads nothing. */
   private static void awaitFullBacklog(ConsumerFixture consuming) throws Exception {
     long before = -1;
     long now = 0;
@@ -57,7 +57,7 @@ class SlowPullTest {
     }
   }
 
-  /** The largest part of {@code time} that one of the server's threads ran in. */
+  /** Returns the largest fraction of {@code time} for which a server thread ran. */
   private static double busiest(Duration time) throws InterruptedException {
     var threads = ManagementFactory.getThreadMXBean();
     var ids =

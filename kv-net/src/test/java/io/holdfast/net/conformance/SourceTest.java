@@ -117,7 +117,7 @@ class SourceTest {
       wire.post("$KV.A.k", "v" + i);
     }
     wire.put("$KV.A.k", "v21");
-    // What tells of the position is overwritten and purged: it must be known all the same.
+    // The position must survive even if the entries that record it are overwritten and purged.
     copied("k", "v21");
     wire.request("$JS.API.STREAM.PURGE.KV_B", "{'filter':'$KV.B.k','keep':1}").success();
     wire.put("$KV.B.k", "", "KV-Operation: PURGE", "Nats-Rollup: sub");

@@ -41,7 +41,7 @@ class StreamCreationTest {
        'deny_purge':false,'allow_rollup_hdrs':true,'consumer_limits':{},'allow_msg_ttl':false}\
       """;
 
-  /** And as the Rust client does. */
+  /** The same bucket as the Rust client requests it. */
   private static final String RUST =
       """
       {'name':'KV_B','description':'','subjects':['$KV.B.>'],'retention':'limits','max_consumers':0,

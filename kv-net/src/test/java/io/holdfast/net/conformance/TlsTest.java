@@ -250,7 +250,7 @@ class TlsTest {
     }
   }
 
-  /** As between the two writes of a renewal: nobody could connect any more. */
+  /** As between the two file writes of a renewal. With these files, no client could connect. */
   @Test
   void shouldRejectACertificateWithAMismatchedKey() {
     TlsOptions mixed = TlsOptions.of(authority.certificateOf("next"), authority.keyOf("server"));

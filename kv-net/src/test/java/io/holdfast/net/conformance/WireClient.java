@@ -42,23 +42,23 @@ final class WireClient {
     return to(served.raw());
   }
 
-  /** The same over a connection that has said nothing but the greeting. */
+  /** Returns such a client on a connection that has only received the greeting. */
   static WireClient to(RawClient client) throws IOException {
     client.connect().send("SUB " + INBOX + "* wire\r\n");
     return new WireClient(client);
   }
 
-  /** The connection beneath, for frames of one's own. */
+  /** Returns the underlying connection, for custom frames. */
   RawClient raw() {
     return client;
   }
 
-  /** Asks with an empty body. */
+  /** Sends a request with an empty body. */
   JsonResponse request(String subject) throws IOException {
     return request(subject, "");
   }
 
-  /** Asks with JSON, single quotes standing for double ones. */
+  /** Sends a JSON request. Single quotes stand for double quotes. */
   JsonResponse request(String subject, String json, String... headers) throws IOException {
     return JsonResponse.parse(ask(subject, json.replace('\'', '"'), headers).payload());
   }
@@ -107,19 +107,19 @@ final class WireClient {
     client.send(frame(subject, "", body, headers));
   }
 
-  /** Subscribes; deliveries are had by {@link #next}. */
+  /** Subscribes. {@link #next} returns the deliveries. */
   WireClient subscribe(String subject, String sid) throws IOException {
     client.send("SUB " + subject + " " + sid + "\r\n");
     return this;
   }
 
-  /** The next delivery that answers no request; fails when none comes within the patience. */
+  /** Returns the next delivery that is not a reply, or fails after the timeout. */
   Received next() throws IOException {
     Received first = kept.poll();
     return first == null ? received() : first;
   }
 
-  /** Everything delivered and not yet taken, up to what the server had sent when it was asked. */
+  /** Returns all unread deliveries that the server sent before this call. */
   Deque<Received> delivered() throws IOException {
     client.send("PING\r\n");
     for (String line = client.line(); !line.equals("PONG"); line = client.line()) {
@@ -153,7 +153,7 @@ final class WireClient {
     }
   }
 
-  /** Keeps a message, answers a ping, passes over an announcement; anything else is a failure. */
+  /** Queues a message, answers a ping or skips an announcement. Fails on any other frame. */
   private void take(String line) throws IOException {
     if (line.equals("PING")) {
       client.send("PONG\r\n");

@@ -76,7 +76,7 @@ class AuthenticationHandlerTest {
     }
   }
 
-  /** Keeps every thread of the gate's busy, each with a check of another address. */
+  /** Occupies every thread of the gate, each with a check for a different address. */
   private static void occupy(Gate gate, CountDownLatch goOn)
       throws UnknownHostException, InterruptedException {
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Requests to the JetStream API and direct gets, right or wrong. Stateless. */
+/** Generates valid and invalid JetStream API requests and direct gets. Stateless. */
 public final class ApiRequestGenerator {
   private static final List<String> ON_STREAM =
       List.of(
@@ -73,7 +73,7 @@ public final class ApiRequestGenerator {
     return request(dice, verb + ".KV_" + bucket, config);
   }
 
-  /** A create request that is right. */
+  /** Returns a valid create request. */
   static Publication bucket(FuzzRandom dice, String bucket) {
     Map<String, Object> config = config(bucket);
     config.put("max_msgs_per_subject", dice.between(1, 5));
@@ -156,7 +156,8 @@ public final class ApiRequestGenerator {
   }
 
   /**
-   * What is pulled comes on its own subject; more is asked for than there is, so a status ends it.
+   * Pulled messages arrive on their own subject. The request asks for more than exist, so a status
+   * ends it.
    */
   private static Map<String, Object> pull(FuzzRandom dice) {
     Map<String, Object> body = new LinkedHashMap<>();
@@ -167,7 +168,7 @@ public final class ApiRequestGenerator {
     return body;
   }
 
-  /** What consumers hear and need not answer. */
+  /** Returns a message to a consumer that needs no reply. */
   static Publication toConsumer(FuzzRandom dice, NamePool world) {
     String consumer = "KV_" + world.bucket(dice) + "." + dice.of(world.consumers());
     if (dice.oneIn(4)) {
@@ -228,7 +229,7 @@ public final class ApiRequestGenerator {
     return body;
   }
 
-  /** As deep as a parser takes it, or nearly. */
+  /** Nested to about the parser's depth limit. */
   private static Map<String, Object> deep(FuzzRandom dice) {
     Map<String, Object> nested = Map.of("a", 1);
     for (int left = dice.between(990, 999); left > 0; left--) {
@@ -262,7 +263,7 @@ public final class ApiRequestGenerator {
         "$JS.API." + oneArgument(rest), headers, Bytes.wrap(JsonGenerator.write(dice, body)));
   }
 
-  /** A blank would end the subject in the frame; that is another suite's matter. */
+  /** A space would end the subject in the frame, which another suite tests. */
   static String oneArgument(String subject) {
     return subject.replace(' ', '_');
   }

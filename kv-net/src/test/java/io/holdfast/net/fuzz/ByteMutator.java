@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** Breaks bytes that were right, in a few places. Stateless. */
+/** Corrupts valid bytes in a few places. Stateless. */
 public final class ByteMutator {
   private static final List<byte[]> TOKENS =
       List.of(

@@ -115,7 +115,7 @@ class ConnectionFuzzTest {
     }
   }
 
-  /** Every other connection has gone when its last events were handled, which takes no time. */
+  /** The other connections close as soon as their last events have been handled. */
   private static void awaitOnlyTheNeighbour(FuzzClient neighbour) throws IOException {
     for (int round = 0; server.connections() > 1; round++) {
       neighbour.ping();

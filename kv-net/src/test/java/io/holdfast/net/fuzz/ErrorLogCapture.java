@@ -7,10 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Hears what must never happen: an error in the log, which is where an exception at the end of a
- * pipeline, one of a task on an event loop and a leaked buffer are told, and an exception that ends
- * a thread. While it is open, what is logged (slf4j-simple writes to {@code System.err}) goes
- * through here. Thread-safe: its list is guarded by itself.
+ * Captures logged errors and uncaught exceptions. Netty logs unhandled pipeline exceptions, failed
+ * event loop tasks and leaked buffers as errors. While open, this intercepts {@code System.err}, to
+ * which slf4j-simple writes. Thread-safe.
  */
 public final class ErrorLogCapture implements AutoCloseable {
   private final PrintStream before = System.err;
@@ -25,7 +24,7 @@ public final class ErrorLogCapture implements AutoCloseable {
         (thread, failure) -> add("thread " + thread.getName() + " ended by " + failure));
   }
 
-  /** Fails when there was any complaint so far. */
+  /** Fails if any error has been captured. */
   public void assertNone() {
     synchronized (heard) {
       if (!heard.isEmpty()) {

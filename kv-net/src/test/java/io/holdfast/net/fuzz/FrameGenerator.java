@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes frames of a client that are right, in every spelling that is. Stateless. */
+/** Generates valid client frames in every valid spelling. Stateless. */
 public final class FrameGenerator {
   private static final String SUBJECT_CHARACTERS = "abcKV_$.*>09-";
 

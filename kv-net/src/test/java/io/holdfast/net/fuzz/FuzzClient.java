@@ -11,10 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that takes nothing of what the server says on trust: every frame must have the form of
- * the protocol. For one thread.
- */
+/** A client that checks every frame from the server against the protocol. Not thread-safe. */
 public final class FuzzClient implements AutoCloseable {
   /** Much longer than any answer takes on a loaded machine; silence is a finding. */
   private static final int PATIENCE_MILLIS = 20_000;
@@ -41,7 +38,7 @@ public final class FuzzClient implements AutoCloseable {
   /** A message from the server. */
   public record Received(String subject, String headers, String payload) {}
 
-  /** Says {@code CONNECT} as official clients do. */
+  /** Sends {@code CONNECT} as official clients do. */
   public FuzzClient hello() throws IOException {
     send(
         ("CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true,"
@@ -54,7 +51,7 @@ public final class FuzzClient implements AutoCloseable {
     socket.getOutputStream().write(bytes);
   }
 
-  /** Says that nothing more will come. */
+  /** Signals the end of the client's output. */
   public void endOutput() throws IOException {
     socket.shutdownOutput();
   }
@@ -69,7 +66,7 @@ public final class FuzzClient implements AutoCloseable {
     }
   }
 
-  /** The next line, which has the form of one; null at the end. */
+  /** Returns the next line, which must be well-formed, or null at the end. */
   public @Nullable String line() throws IOException {
     var bytes = new ByteArrayOutputStream(80);
     for (int b = in.read(); b != '\n'; b = in.read()) {

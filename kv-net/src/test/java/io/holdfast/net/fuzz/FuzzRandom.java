@@ -62,7 +62,7 @@ public final class FuzzRandom {
     return choices.get(below(choices.size()));
   }
 
-  /** A number that is likely to be at some border. */
+  /** Returns a number that is likely to be a boundary value. */
   public long number() {
     return oneIn(3)
         ? random.nextLong() >> below(64)

@@ -18,7 +18,7 @@ public final class FuzzRunner {
 
   private FuzzRunner() {}
 
-  /** A property of what comes of {@code dice}; returns how many cases it looked at. */
+  /** Checks a property on input from {@code dice}, and returns the number of cases. */
   public interface Target {
     int run(FuzzRandom dice, long seed) throws Exception;
   }

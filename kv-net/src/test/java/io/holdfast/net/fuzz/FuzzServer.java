@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A server with small limits over a store in memory, with every buffer tracked and every complaint
- * heard. For one thread.
+ * A server with small limits on an in-memory store. Tracks every buffer and captures every error.
+ * Not thread-safe.
  */
 public final class FuzzServer implements AutoCloseable {
   /** Its limits, in bytes. */
@@ -22,7 +22,7 @@ public final class FuzzServer implements AutoCloseable {
 
   private static final int MAX_CONTROL_LINE = 1024;
 
-  /** What all connections of a run may leave on the heap and outside it: none holds anything. */
+  /** The heap and direct memory that may remain after a run. No connection may retain any. */
   private static final long MAX_LEFT_BYTES = 48L << 20;
 
   private static final long MAX_DIRECT_BYTES = 64L << 20;
@@ -78,7 +78,7 @@ public final class FuzzServer implements AutoCloseable {
     if (left > MAX_LEFT_BYTES) {
       throw new AssertionError(left + " bytes stayed on the heap");
     }
-    // A lost buffer is told when another one is made after its collection.
+    // Netty reports a leak at the first allocation after the buffer has been collected.
     try (FuzzClient client = connect()) {
       for (int i = 0; i < 50; i++) {
         client.ping();

@@ -2,9 +2,11 @@ package io.holdfast.net.fuzz;
 
 import java.util.List;
 
-/** The names that requests of one seed draw from, so that they often meet. Immutable. */
+/** The names for one seed's requests, few enough that they often collide. Immutable. */
 public record NamePool(List<String> buckets, List<String> keys, List<String> consumers) {
-  /** Names of this seed alone: what other seeds leave behind is not theirs. */
+  /**
+   * Creates names that are unique to this seed, so that other seeds' leftovers do not interfere.
+   */
   public static NamePool of(long seed) {
     String name = "F" + Long.toString(seed, 36);
     return new NamePool(

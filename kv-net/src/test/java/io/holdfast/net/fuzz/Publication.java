@@ -23,7 +23,7 @@ public record Publication(String subject, String headers, Bytes body) {
     return headers.length() + body.length();
   }
 
-  /** For people; what is long is cut. */
+  /** Returns a readable form, with long parts truncated. */
   @Override
   public String toString() {
     String text = subject + "\n" + headers + body.utf8();

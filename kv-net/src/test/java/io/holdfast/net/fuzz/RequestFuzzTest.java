@@ -28,7 +28,7 @@ class RequestFuzzTest {
   /** As in {@link FuzzClient}: much longer than any answer takes. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** A suite whose requests are all refused would look at parsers only. */
+  /** If all requests were rejected, the suite would test only the parsers. */
   private static final int LEAST_DONE_PERCENT = 15;
 
   private static FuzzServer server;
@@ -87,8 +87,7 @@ class RequestFuzzTest {
               while (batch.size() < BATCH) {
                 Publication next =
                     dice.oneIn(3) ? WriteGenerator.put(dice, world) : chosen.apply(dice, world);
-                // What is larger than the limit ends the connection; that is another suite's
-                // matter.
+                // A larger request closes the connection, which another suite tests.
                 if (next.size() <= FuzzServer.MAX_PAYLOAD) {
                   batch.add(next);
                 }
@@ -148,7 +147,7 @@ class RequestFuzzTest {
         answered.set(index);
         done += ResponseValidator.check(requests.get(index), answer) ? 1 : 0;
       } else if (System.nanoTime() - deadline > 0) {
-        // What consumers deliver goes on for ever, so the client's own patience does not end.
+        // Consumers keep delivering, so the client's own read timeout never fires.
         throw new AssertionError("no answer to " + requests.get(answered.nextClearBit(0)));
       }
     }

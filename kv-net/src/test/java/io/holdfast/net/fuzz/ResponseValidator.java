@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What a request may be answered with. Stateless. */
+/** Checks that a reply is valid for its request. Stateless. */
 final class ResponseValidator {
-  /** Of NATS (its error table) and of our extension; without those for what nobody foresaw. */
+  /** The error codes of NATS and of the extension, except those for unexpected failures. */
   private static final Set<Integer> ERRORS =
       Set.of(
           10003, 10005, 10010, 10012, 10014, 10017, 10023, 10025, 10026, 10027, 10031, 10034, 10037,
@@ -52,7 +52,7 @@ final class ResponseValidator {
     return checkJson(request, answer);
   }
 
-  /** Whether this is a message of a direct get of several, whose end is told by a status 204. */
+  /** Returns whether this message belongs to a batched direct get, which ends with status 204. */
   static boolean isOneOfSeveral(Publication request, FuzzClient.Received answer) {
     return request.subject().startsWith("$JS.API.DIRECT.GET.")
         && answer.headers().contains("\r\nNats-Num-Pending: ")

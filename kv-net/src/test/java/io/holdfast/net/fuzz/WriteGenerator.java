@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Publishes to keys and requests of our extension, right or wrong. Stateless. */
+/** Generates valid and invalid publishes and extension requests. Stateless. */
 public final class WriteGenerator {
   private static final List<String> NAMES =
       List.of(

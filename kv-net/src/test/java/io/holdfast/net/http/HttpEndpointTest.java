@@ -226,7 +226,7 @@ class HttpEndpointTest {
       socket.getOutputStream().write(bytes);
     }
 
-    /** Everything until the server closes. */
+    /** Reads until the server closes the connection. */
     String rest() throws IOException {
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }

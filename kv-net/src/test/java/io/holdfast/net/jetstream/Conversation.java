@@ -31,7 +31,7 @@ final class Conversation {
     this.served = served;
   }
 
-  /** The script with what was really received in the place of what should be. */
+  /** Returns the script with the received lines in place of the expected ones. */
   List<String> replay() throws IOException {
     var actual = new ArrayList<String>();
     var toSend = new StringBuilder();
@@ -87,7 +87,7 @@ final class Conversation {
     return client == '1' ? "<" : client + "<";
   }
 
-  /** Nothing may be left over: the next thing each client hears is the answer to a ping. */
+  /** Nothing may be left over: each client's next frame must be the reply to a ping. */
   private void finish(List<String> actual) throws IOException {
     for (Map.Entry<Character, RawClient> client : clients.entrySet()) {
       if (actual.contains(prefix(client.getKey()) + " <closed>")) {

@@ -89,7 +89,7 @@ class FrameDecoderFuzzTest {
         });
   }
 
-  /** A line that is both too long and no verb may be told either way. */
+  /** A line that is too long and has no valid verb may get either error. */
   private static List<ClientFrame> untold(List<ClientFrame> frames) {
     return frames.stream()
         .map(

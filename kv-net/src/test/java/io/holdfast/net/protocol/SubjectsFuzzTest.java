@@ -24,7 +24,7 @@ class SubjectsFuzzTest {
           String right = text(dice);
           assertEquals(isPattern(left), Subjects.isPattern(left), left);
           assertEquals(isLiteral(left), Subjects.isLiteral(left), left);
-          // Whatever was published is matched; whatever was subscribed to is a pattern.
+          // Any published subject can be matched, and any subscription is a pattern.
           if (Subjects.isPattern(left)) {
             boolean matches = matches(tokens(left), tokens(right));
             assertEquals(matches, Subjects.matches(left, right), left + " and " + right);

@@ -38,12 +38,12 @@ public final class FakeTransport implements Transport {
     always = Incoming.of(Bytes.utf8(json));
   }
 
-  /** Nobody serves any request from now on. */
+  /** Answers all further requests with "no responders". */
   public void serveNothing() {
     always = UNSERVED;
   }
 
-  /** Answers that nobody serves the request sent as number {@code index}, from 0. */
+  /** Answers the request with the zero-based {@code index} with "no responders". */
   public void answerUnserved(int index) {
     open.get(index).complete(UNSERVED);
   }

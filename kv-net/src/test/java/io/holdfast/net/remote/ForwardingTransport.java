@@ -5,7 +5,7 @@ import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A real link, for tests that change something on its way. */
+/** Forwards to a real transport. Tests override the calls that they alter. */
 public abstract class ForwardingTransport implements Transport {
   private final Transport real;
 

@@ -4,7 +4,7 @@ import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A real link on whose way something happens once. Thread-safe: the action is taken atomically. */
+/** A real transport that runs an action once. Thread-safe: the action is taken atomically. */
 final class InterceptingTransport extends ForwardingTransport {
   private final AtomicReference<Runnable> action = new AtomicReference<>(() -> {});
   private volatile String subject = "";

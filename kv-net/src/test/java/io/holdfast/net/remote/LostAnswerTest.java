@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @Tag("extended")
 class LostAnswerTest {
-  /** For what takes a tenth of a second, on a machine that has much else to do. */
+  /** The steps take a tenth of a second. The rest allows for a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private RemoteFixture served;
@@ -159,7 +159,7 @@ class LostAnswerTest {
     proxy.replies(treatment);
     CompletionStage<Long> create = bucket.createAsync("k", Bytes.utf8("2"), WriteOptions.DEFAULT);
     proxy.awaitAffected();
-    // Were the second try judged anew, it would find the key free and create it.
+    // If the retry were evaluated again, it would find the key absent and create it.
     served.local().bucket("B").delete("k");
     proxy.replies(Replies.PASS);
 
@@ -258,7 +258,7 @@ class LostAnswerTest {
             .build());
   }
 
-  /** A read tells when the client has noticed: it changes nothing. */
+  /** A read changes nothing, and shows when the client has noticed. */
   private static void awaitAway(Bucket bucket) throws Exception {
     Eventually.until(TIMEOUT, "a client that has lost its server", () -> !answers(bucket));
   }

@@ -3,7 +3,7 @@ package io.holdfast.net.remote;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import java.util.function.Consumer;
 
-/** A real link over which each delivery tells of one more to come than there is. */
+/** A real transport whose deliveries report one more pending message than there is. */
 final class MiscountingTransport extends ForwardingTransport {
   MiscountingTransport(RemoteOptions options) throws InterruptedException {
     super(ReconnectingTransport.connect(options.connectionSettings()));

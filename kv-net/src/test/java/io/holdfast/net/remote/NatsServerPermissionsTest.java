@@ -55,7 +55,7 @@ class NatsServerPermissionsTest {
     }
   }
 
-  /** Waits for what the server says: that it takes a subscription away, or does not give it. */
+  /** Waits for the server to report that it has removed or denied a subscription. */
   private static final class Refusals implements Transport.Listener {
     private final CountDownLatch missing;
 

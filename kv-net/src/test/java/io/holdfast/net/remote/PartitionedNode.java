@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A node that can be cut off from the others, as its clients see it: it says that it is not ready,
- * and answers nothing else that it is asked. Thread-safe.
+ * Simulates an isolated node for its clients: it reports that it is not ready, and answers no other
+ * request. Thread-safe.
  */
 public final class PartitionedNode implements AutoCloseable {
   private final LocalStore store;
@@ -40,7 +40,7 @@ public final class PartitionedNode implements AutoCloseable {
         NatsServer.start(options, seen, new ExtensionService(seen, readers, options.maxPayload()));
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // whoever called the store gets it
+  @SuppressWarnings("FutureReturnValueIgnored") // returned to the store's caller
   private Object call(Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("submit")) {
       writes.incrementAndGet();
@@ -62,7 +62,7 @@ public final class PartitionedNode implements AutoCloseable {
     cutOff = true;
   }
 
-  /** How many writes came to it. */
+  /** Returns the number of writes that it has received. */
   public int writes() {
     return writes.get();
   }

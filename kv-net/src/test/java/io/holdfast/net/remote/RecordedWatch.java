@@ -12,7 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps what a watch tells, in order, as short lines. */
+/** Records a watch's events in order, as short lines. */
 final class RecordedWatch implements WatchListener {
   private static final long MAX_WAIT_SECONDS = 10;
 
@@ -62,7 +62,7 @@ final class RecordedWatch implements WatchListener {
     return lines;
   }
 
-  /** What has been told and not been looked at. */
+  /** Returns the events that the test has not read yet. */
   List<String> rest() {
     var lines = new ArrayList<String>();
     heard.drainTo(lines);

@@ -86,7 +86,7 @@ class RemoteLoginTest {
 
   private static <T extends HoldfastException> void refuses(
       Class<T> kind, String words, ServerFixture served, UnaryOperator<RemoteOptions.Builder> how) {
-    // A refused certificate is told when this is over: long enough on a busy machine.
+    // A rejected certificate is reported after this time, which allows for a busy machine.
     var refused =
         assertThrows(
             kind,
@@ -107,7 +107,7 @@ class RemoteLoginTest {
       refuses(UnauthorisedException.class, "refused the credentials", served, client -> client);
       refuses(
           UnauthorisedException.class, "check user", served, client -> client.user("app", "s3cre"));
-      // The key is right; who vouches for it is not known here.
+      // The key is correct, but its issuer is not trusted.
       refuses(
           UnauthorisedException.class,
           "refused the credentials",
@@ -116,7 +116,7 @@ class RemoteLoginTest {
     }
   }
 
-  /** The time to connect is longer than this test may take. */
+  /** The connect timeout is longer than the test's timeout. */
   @Test
   void shouldReportARejectedLoginBeforeTheConnectTimeout() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS));
@@ -133,13 +133,13 @@ class RemoteLoginTest {
     }
   }
 
-  /** As while a password is changed on one server after the other. */
+  /** As during a rolling change of the password. */
   @Test
   void shouldTryEachServerUntilOneAcceptsTheLogin() throws Exception {
     try (var knows = ServerFixture.start(server -> server.access(USERS));
         var doesNot = ServerFixture.start(server -> server.access(others()));
         var nobody = ServerFixture.start(server -> server.access(others()))) {
-      // The order is by chance: that it is the right one first each time is one in 729.
+      // The order is random. The chance that the right server always comes first is 1 in 729.
       for (int i = 0; i < 6; i++) {
         var options =
             RemoteOptions.to(urlOf(doesNot), urlOf(nobody), urlOf(knows))
@@ -152,7 +152,7 @@ class RemoteLoginTest {
     }
   }
 
-  /** The nodes tell of each other, and not how to log in. */
+  /** The nodes advertise each other's addresses, but no credentials. */
   @Test
   void shouldReuseUrlCredentialsWhenConnectingToAdvertisedNodes() throws Exception {
     try (var named = ServerFixture.start(server -> server.access(USERS));
@@ -166,7 +166,7 @@ class RemoteLoginTest {
     }
   }
 
-  /** As after a mistake in the server's configuration that somebody mends. */
+  /** As when an operator corrects a mistake in the server's configuration. */
   @Test
   void shouldReconnectOnceItsLoginIsAcceptedAgain() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS))) {
@@ -188,7 +188,7 @@ class RemoteLoginTest {
   private static RemoteOptions.Builder soon(String url) {
     return RemoteOptions.to(url)
         .backoff(Duration.ofMillis(10), Duration.ofMillis(100))
-        // Longer than a server lets those wait who guess.
+        // Longer than the server's delay after failed logins.
         .connectTimeout(Duration.ofSeconds(2))
         .requestTimeout(Duration.ofSeconds(4));
   }

@@ -33,7 +33,7 @@ class RemoteMetersTest {
       var options = RemoteFixture.optionsFor(served.url()).meters(registry).build();
       try (var store = RemoteStore.connect(options)) {
         Bucket bucket = store.createBucket(BucketConfig.of("b"));
-        // The caller is told first, then the meter.
+        // The call completes before the meter is updated.
         await(() -> requests("change", "answered") == 1);
         long reads = requests("read", "answered");
 

@@ -92,7 +92,7 @@ class StartUpTest {
   }
 
   @Test
-  void anOldJnatsIsNamed() {
+  void shouldReportAnOutdatedJnats() {
     try (var server = new RemoteFixture()) {
       var failure =
           assertThrows(

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A watch goes on across lost connections, servers and messages (guarantees G20 to G23). */
 @Timeout(60)
 class WatchResumeTest {
-  /** For what takes a tenth of a second, on a machine that has much else to do. */
+  /** The steps take a tenth of a second. The rest allows for a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private RemoteFixture served;
@@ -133,7 +133,7 @@ class WatchResumeTest {
   @Test
   void shouldDeliverAnEntryWithAMalformedLeaseHeader() throws InterruptedException {
     var headers = Headers.of("Holdfast-Lease", "no lease at all");
-    // No store of ours takes that from an application, but a plain NATS server does.
+    // A Holdfast store rejects this from an application, but a plain NATS server accepts it.
     var put = WriteOptions.DEFAULT.headers(headers).put("k", Bytes.utf8("1"));
     served.local().submit(Command.Write.of("B", put)).join();
     local.put("l", "2");
@@ -145,7 +145,7 @@ class WatchResumeTest {
     }
   }
 
-  /** Between the look at the bucket and the consumer, another bucket takes the name. */
+  /** The bucket is replaced after it has been looked up, and before the consumer is created. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldResyncWhenTheBucketIsRecreatedWhileTheWatchResumes(boolean longer)
@@ -199,7 +199,7 @@ class WatchResumeTest {
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
       assertEquals(List.of("PUT gone@1=1", "PUT kept@2=2", "synced 2"), heard.next(3));
       proxy.partition();
-      // Its last trace goes without a marker, so no event can tell of it.
+      // Its last entry is removed without a marker, so no event reports that.
       local.purge("gone");
       local.put("brief", Bytes.utf8("3"), keyTtl);
       awaitExpiry("brief");

@@ -33,7 +33,7 @@ class IdleConnectionsTest {
   /** So that 10,000 of them take 300 MiB. */
   private static final long KIB_EACH = 30;
 
-  /** The young generation, which whatever is done may fill once, and what the JIT compiles. */
+  /** Allows for the young generation, which any work may fill once, and for compiled code. */
   private static final long NOISE_KIB = 24 * 1024;
 
   private final ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
@@ -45,7 +45,7 @@ class IdleConnectionsTest {
     var clients = new ArrayList<SocketChannel>();
     try (BufferedReader out = server.inputReader(StandardCharsets.US_ASCII)) {
       int port = Integer.parseInt(out.readLine());
-      // What only the first ones cost: classes, buffers of the event loops.
+      // Excludes one-time costs: classes and the event loops' buffers.
       connect(clients, port, 100);
       long before = residentKib(server);
 
@@ -96,7 +96,7 @@ class IdleConnectionsTest {
     return read(client);
   }
 
-  /** Up to the end of a line, which is the end of what the server says. */
+  /** Reads to the end of a line, which ends the server's message. */
   private String read(SocketChannel client) throws IOException {
     buffer.clear();
     do {

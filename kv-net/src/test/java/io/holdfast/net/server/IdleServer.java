@@ -18,7 +18,7 @@ final class IdleServer {
         var server = NatsServer.start(options, store)) {
       System.out.println(server.address().getPort());
       while (System.in.read() >= 0) {
-        // Whoever started it says nothing.
+        // The parent process sends no input.
       }
     }
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class PongOrderTest {
   private static final String HOLD = "hold";
 
-  /** Holds up the event loop of whoever publishes to {@link #HOLD}. */
+  /** Blocks the event loop of a client that publishes to {@link #HOLD}. */
   private static final class Holding implements RequestService {
     final CountDownLatch held = new CountDownLatch(1);
     final CountDownLatch goOn = new CountDownLatch(1);
@@ -32,7 +32,7 @@ class PongOrderTest {
     public void handle(Request request, Reply reply) {
       held.countDown();
       try {
-        // Far longer than one message takes; should it pass, the delivery is missing.
+        // Much longer than one message takes, so a timeout means a missing delivery.
         goOn.await(20, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -44,7 +44,8 @@ class PongOrderTest {
   @Test
   void shouldAnswerAPingAfterEarlierPublishes() throws Exception {
     var holding = new Holding();
-    // Connections go around the event loops, so that the writer has another one than the reader.
+    // Connections are assigned to event loops in turn, so the writer and the reader get different
+    // ones.
     var options = ServerOptions.builder().port(0).ioThreads(2).build();
     try (var store = InMemoryStore.open();
         var server = NatsServer.start(options, store, holding);

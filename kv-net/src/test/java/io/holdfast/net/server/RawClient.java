@@ -37,12 +37,12 @@ public final class RawClient implements AutoCloseable {
     info = greeted ? line() : "";
   }
 
-  /** Speaks over {@code socket}, which is connected, and reads the greeting. */
+  /** Uses the connected {@code socket}, and reads the greeting. */
   public static RawClient greetedOn(Socket socket) throws IOException {
     return new RawClient(socket, true);
   }
 
-  /** Goes on with TLS over the same connection, after a greeting in clear. */
+  /** Upgrades the connection to TLS after a plaintext greeting. */
   public RawClient encrypted(SSLContext context) throws IOException {
     var layered =
         (SSLSocket)
@@ -61,7 +61,7 @@ public final class RawClient implements AutoCloseable {
     return ((SSLSocket) socket).getSession();
   }
 
-  /** Says {@code CONNECT} as official clients do. */
+  /** Sends {@code CONNECT} as official clients do. */
   public RawClient connect() throws IOException {
     return send(
         "CONNECT"
@@ -123,7 +123,7 @@ public final class RawClient implements AutoCloseable {
     return new Received(args[1], args[2], replyTo, headers, payload);
   }
 
-  /** Everything the server sent up to and with the answer to a {@code PING} sent now. */
+  /** Sends a {@code PING}, and returns everything up to and including its reply. */
   public String untilPong() throws IOException {
     send("PING\r\n");
     var lines = new StringBuilder();
@@ -136,12 +136,12 @@ public final class RawClient implements AutoCloseable {
     return lines.toString();
   }
 
-  /** Waits no longer than this for anything from now on. */
+  /** Sets the read timeout. */
   public void readTimeout(Duration longest) throws IOException {
     socket.setSoTimeout((int) longest.toMillis());
   }
 
-  /** Reads until the server closes the connection; how many bytes came. */
+  /** Reads until the server closes the connection, and returns the number of bytes. */
   public long drain() throws IOException {
     long total = 0;
     var buffer = new byte[64 * 1024];

@@ -54,7 +54,7 @@ public final class ServerFixture implements AutoCloseable {
     return store;
   }
 
-  /** The server of this moment. */
+  /** Returns the current server. */
   public NatsServer server() {
     return server;
   }
@@ -98,7 +98,7 @@ public final class ServerFixture implements AutoCloseable {
     return client;
   }
 
-  /** A client that speaks in lines. */
+  /** Returns a client that sends raw protocol lines. */
   public RawClient raw() throws IOException {
     var client = new RawClient(port());
     clients.add(client);

@@ -111,7 +111,7 @@ class ServerLimitsTest {
         new Socket(InetAddress.getLoopbackAddress(), served.port(), address, 0));
   }
 
-  /** Each goes within two seconds; the rest is for a machine that has much else to do. */
+  /** Each is closed within two seconds. The rest allows for a busy machine. */
   private static void awaitConnections(ServerFixture served, int most) throws Exception {
     Eventually.until(
         Duration.ofSeconds(20),
@@ -119,7 +119,7 @@ class ServerLimitsTest {
         () -> served.connections() <= most);
   }
 
-  /** Whatever came in together with what ended the connection. */
+  /** This includes commands that arrived together with the one that closed the connection. */
   @Test
   void shouldIgnoreCommandsAfterAProtocolError_G37() throws Exception {
     try (var served = ServerFixture.start()) {
@@ -265,7 +265,7 @@ class ServerLimitsTest {
     }
   }
 
-  /** The answer comes while what was asked for before is on its way. */
+  /** The reply arrives while earlier replies are still being sent. */
   @Test
   @Tag("W32")
   void shouldAnswerAPingAmidALargeDelivery() throws Exception {
@@ -407,7 +407,7 @@ class ServerLimitsTest {
       int toFirst = count(first.untilPong(), "MSG a 1 ");
       int toSecond = count(second.untilPong(), "MSG a 1 ");
       assertEquals(40, toFirst + toSecond);
-      // Members are drawn by lot: that one of them draws none is one in 2 to the 39.
+      // Members are chosen at random. The chance that one gets nothing is 1 in 2^39.
       assertTrue(toFirst > 0 && toSecond > 0, toFirst + " and " + toSecond);
 
       second.send("UNSUB 1\r\n").untilPong();

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A watched disk with one file, whose syncs look whether the disk knows of them. Shared by the
- * actors of a test.
+ * A watched disk with one file, whose syncs check that the disk is tracking them. Shared by a
+ * test's actors.
  */
 final class WatchedCalls {
   private static final Path FILE = Path.of("file");
@@ -37,7 +37,7 @@ final class WatchedCalls {
     disk.pass(Duration.ofNanos(1));
   }
 
-  /** How many calls are older than time itself, or younger than none. */
+  /** Returns the number of calls with an impossible age. */
   int impossibleAges() {
     return (int)
         disk.underWay().stream()

@@ -63,7 +63,7 @@ public class ForwarderEndTest {
 
   @Arbiter
   public void check(II_Result result) {
-    // Taken back before the refusal came, it was sent once more: that request is refused, too.
+    // It was withdrawn before the refusal and sent again. That request is refused too.
     refuse();
     result.r1 = BatcherActors.kind(answer, 1);
     result.r2 = batcher.waiting();

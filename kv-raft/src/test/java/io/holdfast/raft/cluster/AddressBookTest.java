@@ -30,7 +30,7 @@ class AddressBookTest {
     assertNull(book.find(new Member(3, 0).endpoint()));
   }
 
-  /** Else a majority could be missing to take its vote away. */
+  /** Otherwise there might be no majority to remove its vote. */
   @Test
   void shouldAcceptARemovedNodeOnlyWhileItIsStillAVoter() {
     Roster both = Roster.founding(new TreeMap<>(Map.of("n1", FIRST, "n2", SECOND)));

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a leader, and its group, of which nothing is asked but what a test overrides. */
+/** A leader's log and group. Only the methods that a test overrides may be called. */
 class FakeLeaderLog implements ClusterLog, Voters {
   static final Member SELF = new Member(1, 0);
 

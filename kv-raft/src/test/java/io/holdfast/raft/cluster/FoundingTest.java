@@ -87,7 +87,7 @@ class FoundingTest {
     }
   }
 
-  /** Each may have ended before it heard that the others had agreed, too. */
+  /** Each node may have stopped before it learned that the others had agreed. */
   @Test
   void shouldNotTakeALateHandshakeOfAFounderForANewDirectory() {
     List<Founder> all = founders();
@@ -143,7 +143,9 @@ class FoundingTest {
         Belonging.Apart.class, one.running.hear(new Member(2, 0).endpoint(), "something else"));
   }
 
-  /** Whatever is lost and heard late: consensus passes in one cluster only, with all in it. */
+  /**
+   * Despite lost and late messages, consensus runs in only one cluster, which includes all nodes.
+   */
   @Test
   void shouldNeverBootstrapTwiceIfOneInitialMemberKeepsItsData() {
     int begun = 0;
@@ -153,7 +155,7 @@ class FoundingTest {
       int keeps = random.nextInt(NODES);
       long claim = 1000;
       Set<Birth> together = new HashSet<>();
-      // What was told may arrive after the one that told it is gone.
+      // A message may arrive after its sender has stopped.
       var sent = new ArrayList<String[]>();
       for (int step = 0; step < 60; step++) {
         int one = random.nextInt(NODES);

@@ -51,7 +51,7 @@ class PendingRemovalsTest {
     gone.join();
   }
 
-  /** A node that is removed while it catches up may still get the vote that it was to get. */
+  /** A node that is removed while it catches up may still be promoted to voter. */
   @Test
   void shouldWaitForAPendingVoterChange() {
     voters = Set.of(SELF, OTHER);

@@ -28,7 +28,7 @@ class ReconcilerTest {
     return new Reconciler(book, log, new MemberListUpdater(book, log), new PeerClient(log), null);
   }
 
-  /** Stopped by then, it would be missed: both majorities are needed to end the change. */
+  /** It must not be stopped yet, because the change needs both majorities to complete. */
   @Test
   void shouldListANodeAsAVoterUntilItsRemovalCompletes() {
     book.voting(Set.of(FakeLeaderLog.SELF, OTHER, LEAVING));

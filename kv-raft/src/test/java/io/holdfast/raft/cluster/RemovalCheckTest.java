@@ -72,7 +72,7 @@ class RemovalCheckTest {
     refused(InvalidArgumentException.class, "one of the last 2", status(5, 2, List.of()), 2);
   }
 
-  /** Whoever is to be replaced, and is not yet, keeps its vote for as long. */
+  /** A node keeps its vote until it has been replaced. */
   @Test
   void shouldAllowRemovingANodeWhoseReplacementIsStillJoining() {
     var all =

@@ -138,7 +138,7 @@ class LinkTlsTest {
     Eventually.until(LONG, "no way to " + to, () -> from.isConnected(to));
   }
 
-  /** What the log says, once it does, and there is no way then, as there was none before. */
+  /** Waits for the log message, and checks that there is still no connection. */
   private void assertApart(NettyLink from, Endpoint to, String why) throws Exception {
     Eventually.until(
         LONG, "no '" + why + "' in the log", () -> !from.isConnected(to) && log.lines(why) > 0);
@@ -167,7 +167,7 @@ class LinkTlsTest {
     assertApart(one, TWO, "could not authenticate node-2:0");
   }
 
-  /** The subject is no name for machines (RFC 9525). */
+  /** The certificate's subject does not identify a host (RFC 9525). */
   @Test
   void shouldNotUseTheCertificateSubjectAsAName() throws Exception {
     NettyLink one = link(ONE, tls(ours, "one"));
@@ -228,7 +228,7 @@ class LinkTlsTest {
     awaitConnected(two, ONE);
   }
 
-  /** No peer would believe it either. */
+  /** No peer would accept it either. */
   @Test
   void shouldRefuseToLoadACertificateNotSignedByTheConfiguredCa() {
     assertThrows(

@@ -187,7 +187,7 @@ class NettyLinkTest {
           var urgent = welcome(silent)) {
         connect(one, TWO);
         var vote = ask(one, TWO, vote(1), LONG);
-        // By itself it would be waited for longer than this test does.
+        // Its own timeout is longer than this test waits.
         var entries = ask(one, TWO, large, LONG);
 
         assertInstanceOf(RemotingException.class, failureOf(vote));
@@ -207,7 +207,7 @@ class NettyLinkTest {
   void shouldTreatAPeerAsDownWhenItRefusesAReplicationConnection() throws Exception {
     try (var peer = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) peer.getLocalSocketAddress());
-      // So that it is not its silence for which the urgent connection is closed.
+      // Keeps the urgent connection from being closed for silence.
       var one = keep(NettyLink.open(options("cluster", ONE).stalledAfter(Duration.ofMinutes(5))));
       assertFalse(one.isConnected(TWO), "before it was looked for");
       RawPeer urgent;
@@ -220,14 +220,14 @@ class NettyLinkTest {
         peer.accept().close();
 
         while (urgent.read() != null) {
-          // It may have asked whether anybody is there.
+          // It may have sent a liveness probe.
         }
         Eventually.until(LONG, "the peer to be gone", () -> !one.isConnected(TWO));
       }
     }
   }
 
-  /** A peer whose cluster has not begun hears greetings only, and may be slow to answer them. */
+  /** A peer whose cluster has not formed accepts only greetings, and may answer them slowly. */
   @Test
   void shouldSendOnlyTheHandshakeUntilItIsAccepted() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -284,7 +284,7 @@ class NettyLinkTest {
     }
   }
 
-  /** Takes the next connection as the peer that it looks for. */
+  /** Accepts the next connection in the role of the expected peer. */
   private static RawPeer welcome(ServerSocket by) throws IOException {
     var peer = new RawPeer(by.accept());
     assertInstanceOf(LinkFrame.Hello.class, peer.read());
@@ -301,7 +301,7 @@ class NettyLinkTest {
     connect(one, TWO);
     Duration timeout = Duration.ofMillis(200);
 
-    // As if a slow way had taken the time: the small one that was sent first is given up meanwhile.
+    // Simulates a slow link. The small request that was sent first times out meanwhile.
     var small = ask(one, TWO, bytes(1), timeout);
     var large = ask(one, TWO, bytes(20_000_000), timeout);
 
@@ -315,7 +315,7 @@ class NettyLinkTest {
     return BytesValue.of(ByteString.copyFrom(new byte[count]));
   }
 
-  /** A leader that is missed for as long as a large entry takes would lose its lead. */
+  /** A leader that is silent for the transfer of a large entry would lose its leadership. */
   @Test
   void shouldSendAHeartbeatAheadOfLargeRequests() throws Exception {
     var one = link(ONE);
@@ -351,7 +351,7 @@ class NettyLinkTest {
 
   @Test
   void shouldLogADisconnectAndAReconnectOnceEach() throws Exception {
-    // Nobody else's name: links of other tests may still tell of their end.
+    // A unique name, because links of other tests may still log that they have closed.
     var self = new Endpoint("node-5", 0);
     try (var log = new LogText()) {
       var one = link(self);

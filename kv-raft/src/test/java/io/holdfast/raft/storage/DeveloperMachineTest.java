@@ -16,7 +16,7 @@ class DeveloperMachineTest {
   @TempDir Path root;
 
   @Test
-  void filesOfTheDesktopAreIgnored() throws IOException {
+  void shouldIgnoreDesktopMetadataFiles() throws IOException {
     var identity = new DataDirectory.Identity("c", "n", 0);
     DataDirectory.open(root, identity).close();
     for (String name : List.of(".DS_Store", "._log", "Thumbs.db", "desktop.ini")) {
@@ -31,7 +31,7 @@ class DeveloperMachineTest {
 
   /** Like Windows, a zip file system is not POSIX and cannot open a directory as a channel. */
   @Test
-  void directoriesAreSyncedOnlyWhereThePlatformCan() throws IOException {
+  void shouldSyncDirectoriesOnlyIfThePlatformSupportsIt() throws IOException {
     try (var zip = FileSystems.newFileSystem(root.resolve("disk.zip"), Map.of("create", "true"))) {
       Disk.real().createFolder(zip.getPath("/data/log"));
       assertEquals(List.of("log"), Disk.real().list(zip.getPath("/data")));

@@ -222,7 +222,7 @@ class ExaminationTest {
     return report.findings().stream().filter(each -> each.severity() == Severity.DAMAGE).toList();
   }
 
-  /** Without the lock, which says nothing, and what only keeps space. */
+  /** Excludes the lock file, which has no data, and files that only reserve space. */
   private static List<Path> stored(Map<Path, byte[]> files) {
     return files.keySet().stream()
         .filter(file -> !file.endsWith("lock") && !file.endsWith("reserve"))

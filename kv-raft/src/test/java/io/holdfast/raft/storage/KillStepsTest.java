@@ -26,7 +26,7 @@ class KillStepsTest {
 
   @TempDir Path root;
 
-  /** One change of a node, and what must be there before. */
+  /** One change to a node, and its precondition. */
   @SuppressWarnings("ImmutableEnumChecker") // its functions capture nothing
   enum Change {
     APPEND(node -> {}, node -> append(node, 3, 150)),
@@ -109,7 +109,9 @@ class KillStepsTest {
     met.add(found.is(after));
   }
 
-  /** Whether the change was broken off before that step; false: it has fewer steps. */
+  /**
+   * Returns whether the change was interrupted before that step, or false if it has fewer steps.
+   */
   private boolean breakOff(SimulatedDisk disk, Change change, int step) {
     var node = new SimulatedNode(root, disk);
     try {

@@ -145,7 +145,7 @@ class LogFaultTest {
     assertTrue(log.hasRoomAhead());
   }
 
-  /** G15: the log may need a snapshot in order to shrink, so it leaves a place for one. */
+  /** G15: the log may need a snapshot in order to shrink, so it reserves space for one. */
   @Test
   void shouldReserveSpaceForTheNextSnapshot() {
     int snapshot = 3000;
@@ -166,7 +166,7 @@ class LogFaultTest {
       assertThrows(DiskFullException.class, log::prepareSegment, "others have taken it");
       assertFalse(log.hasRoomAhead());
       while (disk.used() < 3L * segment) {
-        LogFixture.fill(log, log.lastIndex() + 1); // what must be appended takes the place
+        LogFixture.fill(log, log.lastIndex() + 1); // a mandatory append uses the reserve
       }
     }
   }

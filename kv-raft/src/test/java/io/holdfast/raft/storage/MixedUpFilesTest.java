@@ -114,7 +114,7 @@ class MixedUpFilesTest {
     assertTrue(refused > 0, refused + " older copies refused");
   }
 
-  /** Without what only keeps space. */
+  /** Excludes files that only reserve space. */
   private List<Path> files() {
     return disk.files().stream().filter(file -> !file.endsWith("reserve")).toList();
   }

@@ -9,7 +9,7 @@ import java.util.Random;
 final class PowerCutRun {
   private static final int ROUNDS = 4;
 
-  /** What a run came across; a test that never gets there proves nothing. */
+  /** Counts the cases that a run reached, because a test that reaches none proves nothing. */
   record Reached(int cuts, int rolls, int halfBatches, int cutsInOpen) {
     static final Reached NOTHING = new Reached(0, 0, 0, 0);
 

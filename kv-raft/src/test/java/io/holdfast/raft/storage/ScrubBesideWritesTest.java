@@ -157,9 +157,9 @@ class ScrubBesideWritesTest {
   }
 
   /**
-   * Lets something happen in the middle of the n-th read, on another thread: until it is done, or
-   * waits for a lock that the reader holds. What that read gives of each sector is its first half
-   * from before and its second half from after.
+   * Runs an action on another thread during the n-th read, until it finishes or waits for the
+   * reader's lock. That read returns the first half of each sector from before the action, and the
+   * second half from after it.
    */
   private static final class TearingDisk extends ForwardingDisk {
     private int readsLeft = Integer.MAX_VALUE;

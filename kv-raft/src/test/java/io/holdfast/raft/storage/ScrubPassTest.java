@@ -104,7 +104,7 @@ class ScrubPassTest {
     }
   }
 
-  /** A stale copy passes its checksum, but says something else than what this node goes by. */
+  /** A stale copy passes its checksum, but differs from the state that this node uses. */
   @Test
   void shouldDetectAVoteFileReplacedByAnOlderCopy() {
     try (var node = new Node(disk)) {
@@ -134,7 +134,7 @@ class ScrubPassTest {
     }
   }
 
-  /** Without what only keeps space. */
+  /** Excludes files that only reserve space. */
   private List<Path> files() {
     return disk.files().stream().filter(file -> !file.endsWith("reserve")).toList();
   }

@@ -199,7 +199,7 @@ class SegmentedLogTest {
     }
   }
 
-  /** How many records were read; one that is truncated meanwhile is none. */
+  /** Returns the number of records read, not counting those that were truncated meanwhile. */
   private static long readUntil(SegmentedLog log, CountDownLatch begun, AtomicBoolean done) {
     long read = 0;
     begun.countDown();

@@ -54,7 +54,7 @@ public final class SimulatedDisk implements Disk {
   private final EnumMap<Call, Integer> untilFault = new EnumMap<>(Call.class);
   private boolean off;
 
-  /** Leaves out what the defect says. */
+  /** Skips the operations that the defect names. */
   synchronized SimulatedDisk with(Defect other) {
     defect = other;
     return this;
@@ -85,7 +85,7 @@ public final class SimulatedDisk implements Disk {
     untilFault.put(kind, n);
   }
 
-  /** Counts a call; whether it is the one to fail. */
+  /** Counts a call, and returns whether it must fail. */
   private boolean fails(Call kind) {
     Integer left = untilFault.computeIfPresent(kind, (any, before) -> before - 1);
     return left != null && left == 0;
@@ -114,7 +114,7 @@ public final class SimulatedDisk implements Disk {
     inode(file).damage(content);
   }
 
-  /** Puts a file there, durably, whatever was there. */
+  /** Creates or replaces a file durably. */
   synchronized void put(Path file, byte[] content) {
     if (!names.containsKey(file)) {
       var inode = new SimulatedInode();
@@ -144,9 +144,7 @@ public final class SimulatedDisk implements Disk {
     return copy;
   }
 
-  /**
-   * Ends whatever used the disk, and lets it come back with what was durable and some of the rest.
-   */
+  /** Simulates a power cut: the disk keeps all durable data and some of the rest. */
   synchronized void powerCut(RandomGenerator random) {
     unsyncedNames
         .values()
@@ -163,7 +161,7 @@ public final class SimulatedDisk implements Disk {
     callsUntilCut = Integer.MAX_VALUE;
   }
 
-  /** Ends whatever used the disk, as the end of a process does: what was written stays visible. */
+  /** Simulates the end of the process: everything written stays visible. */
   synchronized void restart() {
     off = false;
     callsUntilCut = Integer.MAX_VALUE;
@@ -318,7 +316,7 @@ public final class SimulatedDisk implements Disk {
         boolean lastGasp = callsUntilCut == 1;
         if (!off && (fails || lastGasp)) {
           inode.write(
-              data, (int) position); // it may reach the disk, in part, although nobody is told
+              data, (int) position); // part of it may reach the disk without being acknowledged
         }
         changing();
         if (fails) {

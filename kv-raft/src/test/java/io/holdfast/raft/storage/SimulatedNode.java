@@ -23,7 +23,7 @@ final class SimulatedNode implements AutoCloseable {
   final VoteFile vote;
   final SnapshotFolder snapshots;
 
-  /** The faults that an owner would have been told of. */
+  /** The faults that were reported to the owner. */
   final List<HoldfastException> told = new ArrayList<>();
 
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -32,7 +32,7 @@ final class SimulatedNode implements AutoCloseable {
     this(root, disk, Fsync.SYNC);
   }
 
-  /** Whatever goes wrong, the lock is given back. */
+  /** Releases the lock after any failure. */
   SimulatedNode(Path root, Disk disk, Fsync fsync) {
     var directory = DataDirectory.open(root, IDENTITY, disk);
     parts.push(directory);
@@ -73,7 +73,7 @@ final class SimulatedNode implements AutoCloseable {
     }
   }
 
-  /** Ends as a process does that is killed: nothing more is written. */
+  /** Simulates a kill: nothing more is written. */
   void abandon() {
     parts.getLast(); // the directory, whose lock would outlive this object
     try {

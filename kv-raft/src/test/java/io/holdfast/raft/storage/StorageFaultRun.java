@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * One seeded run in which the n-th call of a kind fails: whatever had to do with it ends for good,
- * and a restart finds what was acknowledged, and keeps what it shows.
+ * One seeded run in which the n-th call of a kind fails. The affected component must fail
+ * permanently. A restart must find all acknowledged data, and make everything that it returns
+ * durable.
  */
 final class StorageFaultRun {
   private static final int STEPS = 400;
@@ -29,7 +30,7 @@ final class StorageFaultRun {
       disk.restart();
       work.reopen();
       work.abandon();
-      disk.powerCut(random); // what a restart has shown must not have been in memory only
+      disk.powerCut(random); // data that a restart has returned must be durable
       work.catchUp(work.reopen());
       return met;
     } finally {
@@ -58,7 +59,7 @@ final class StorageFaultRun {
     return false;
   }
 
-  /** The part that failed refuses everything, for good; its owner was told once. */
+  /** The failed component refuses all further calls, and has notified its owner once. */
   private static void checkEnded(SimulatedNode node, StorageFaultException first) {
     if (node.told.size() != 1) {
       throw new AssertionError("told of " + node.told + " instead of " + first);

@@ -38,7 +38,7 @@ final class StorageWorkload {
     this.random = random;
   }
 
-  /** How often the log went on in another file. */
+  /** How often the log rolled over to a new segment. */
   int rolls() {
     return rolls;
   }
@@ -54,7 +54,7 @@ final class StorageWorkload {
     return opened;
   }
 
-  /** Gives back the lock, as the end of a process does. */
+  /** Releases the lock, as the end of a process does. */
   void abandon() {
     if (node != null) {
       node.abandon();
@@ -62,7 +62,7 @@ final class StorageWorkload {
     }
   }
 
-  /** Does one thing. */
+  /** Performs one random operation. */
   void step(SimulatedNode on) {
     int choice = random.nextInt(100);
     if (choice < 55) {
@@ -144,7 +144,7 @@ final class StorageWorkload {
     }
   }
 
-  /** A snapshot of another node, which knows more than this one's log. */
+  /** Installs another node's snapshot, which is ahead of this node's log. */
   private void install(SimulatedNode on) {
     long index = Math.max(last(snapshots), last(logs).next() - 1) + 1 + random.nextInt(50);
     write(on, index, last(votes).term());
@@ -194,7 +194,7 @@ final class StorageWorkload {
     return opened;
   }
 
-  /** What an engine does at start when a snapshot knows more than the log. */
+  /** Does what an engine does at start-up if a snapshot is ahead of the log. */
   void catchUp(SimulatedNode opened) {
     if (last(logs).next() <= last(snapshots)) {
       reset(opened, last(snapshots) + 1);

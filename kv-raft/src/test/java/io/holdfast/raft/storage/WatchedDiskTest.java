@@ -112,7 +112,7 @@ class WatchedDiskTest {
     void run() throws IOException;
   }
 
-  /** Looks, in the middle of each call, at what the disk above believes to be under way. */
+  /** During each call, records which calls the watched disk reports as in progress. */
   private static final class LookingDisk extends ForwardingDisk {
     private final List<String> seen = new ArrayList<>();
     private final List<Duration> ages = new ArrayList<>();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("FutureReturnValueIgnored") // each test asks for the answers it is about
+@SuppressWarnings("FutureReturnValueIgnored") // each test checks the results that it needs
 class BatcherTest {
   private static final BatchLimits SMALL = new BatchLimits(3, 1 << 20, 1, 4, 1 << 20, 2, 1 << 20);
 
@@ -161,7 +161,7 @@ class BatcherTest {
     assertFalse(batcher.submit(put("e")).isDone());
   }
 
-  /** Bounded as everything that is under way; in order, and before what comes later. */
+  /** They count towards the in-flight limit, keep their order and precede later commands. */
   @Test
   @Tag("G6")
   void shouldQueueCommandsUntilThereIsALeader() {
@@ -229,7 +229,7 @@ class BatcherTest {
     assertEquals(List.of(List.of("b")), keys());
   }
 
-  /** Its time does not begin anew with each leader that it is given to. */
+  /** Its timeout does not restart with each new leader. */
   @Test
   void shouldRequeueOnlyUnexpiredCommandsWhenABatchIsRetried() {
     var old = batcher.submit(put("a"));
@@ -323,7 +323,7 @@ class BatcherTest {
     assertEquals(List.of(List.of("a"), List.of("c")), keys());
   }
 
-  /** Else a node that follows would have two batches on their way, which may change places. */
+  /** Otherwise a follower would have two batches in flight, which could be reordered. */
   @Test
   void shouldDelayTheNextBatchUntilPriorityCommandsOfARejectedBatchCommit() {
     batcher.lead(1);

@@ -83,7 +83,7 @@ class ForwardedWriteHandlerTest {
     assertInstanceOf(Reply.Unknown.class, replies.get(0));
   }
 
-  /** A lead that was to be handed on, and was not, goes on in the same term. */
+  /** After a failed leadership transfer, the leader continues in the same term. */
   @Test
   void shouldProposeAResentBatchAfterANotLeaderReply() {
     ask(3, 1, 1);
@@ -107,7 +107,7 @@ class ForwardedWriteHandlerTest {
     assertInstanceOf(Reply.Refused.class, replies.get(1));
   }
 
-  /** As the leader does with what its own clients ask. */
+  /** The leader treats the requests of its own clients in the same way. */
   @Test
   void shouldProposeOnlyPriorityCommandsWhenTheDiskIsNearlyFull() {
     refusal = new UnavailableException("the disk is short");

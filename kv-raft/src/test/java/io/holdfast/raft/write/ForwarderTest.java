@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the results that a follower returns for forwarded writes. */
 @Tag("G6")
-@SuppressWarnings("FutureReturnValueIgnored") // each test asks for the answers it is about
+@SuppressWarnings("FutureReturnValueIgnored") // each test checks the results that it needs
 class ForwarderTest {
   private static final long RUN = 77;
   private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -202,7 +202,7 @@ class ForwarderTest {
     assertEquals(0, batcher.waiting());
   }
 
-  /** Its caller waits for one leader after the other, and is told while it still waits. */
+  /** The caller waits through several leaders, and gets its answer before it gives up. */
   @Test
   void shouldNotExtendTheTimeoutForASecondUnreachableLeader() {
     reachable = false;
@@ -251,7 +251,10 @@ class ForwarderTest {
     assertEquals(0, batcher.waiting());
   }
 
-  /** What the leader may have can be written, so it must not be called unwritten. */
+  /**
+   * A write that the leader may have received can still commit, so it must not be reported as
+   * unwritten.
+   */
   @Test
   void shouldNotReportALostRequestAsUnwritten() {
     var answer = submit();
@@ -278,7 +281,7 @@ class ForwarderTest {
     failure(IndeterminateException.class, answer);
   }
 
-  /** Else what a broken connection swallowed would count among what is under way for ever. */
+  /** Otherwise requests lost on a broken connection would count as in flight forever. */
   @Test
   void shouldTimeOutALostForwardedBatch() {
     var lost = submit();

@@ -35,7 +35,10 @@ final class AcknowledgedPuts {
     void with(Bucket bucket) throws InterruptedException;
   }
 
-  /** Makes the bucket unless it is there; a server without space would refuse that. */
+  /**
+   * Creates the bucket only if it is missing, because a server without space would refuse the
+   * request.
+   */
   static void use(ServerProcess server, Use use) throws InterruptedException {
     connected(server, store -> use.with(store.createBucket(BucketConfig.of(BUCKET))));
   }
@@ -67,7 +70,7 @@ final class AcknowledgedPuts {
     acknowledged.put(key, bucket.put(key, value(key)));
   }
 
-  /** Puts until one fails; why. */
+  /** Puts keys until a put fails, and returns the failure. */
   HoldfastException putUntilFailure(Bucket bucket, int atMost) throws InterruptedException {
     for (int i = 0; i < atMost; i++) {
       try {
@@ -88,7 +91,7 @@ final class AcknowledgedPuts {
     acknowledged.remove(key);
   }
 
-  /** Everything acknowledged is there, as it was. */
+  /** Checks that every acknowledged put is stored unchanged. */
   void check(Bucket bucket) throws InterruptedException {
     Map<String, Entry> found = new TreeMap<>();
     bucket.entries().items().forEach(entry -> found.put(entry.key(), entry));

@@ -178,7 +178,7 @@ class BadStartIT {
   private Ended run(Map<String, String> environment, String... arguments) throws Exception {
     Path errors = directory.resolve("errors");
     var command = new ArrayList<>(ServerProcess.command(arguments));
-    // A client's log begins at warnings; in a program of a user's it may say more.
+    // The command logs only warnings and errors, but an application may log more.
     command.add(1, "-Dorg.slf4j.simpleLogger.defaultLogLevel=info");
     var builder = new ProcessBuilder(command).redirectError(errors.toFile());
     builder.environment().putAll(environment);

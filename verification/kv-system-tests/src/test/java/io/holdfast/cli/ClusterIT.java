@@ -53,7 +53,7 @@ class ClusterIT {
     KeyValue kv = ClusterProcesses.bucket(roaming, 64);
     var heard = new LinkedBlockingQueue<Long>();
     third.keyValue("B").watchAll(new Revisions(heard), KeyValueWatchOption.INCLUDE_HISTORY);
-    // Each in turn, so that whoever leads is among them.
+    // Each node in turn, which includes the leader.
     for (int victim = 1; victim <= 3; victim++) {
       put(kv, acknowledged, 20);
       if (victim == 3) {

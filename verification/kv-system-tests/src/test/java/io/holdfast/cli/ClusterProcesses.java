@@ -121,7 +121,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
   }
 
-  /** Waits until a page of a node answers so. */
+  /** Waits until a node's HTTP page has the expected status. */
   void awaitPage(int node, String path, int status) throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + host + ":" + ports(node).pages() + path))
@@ -163,7 +163,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
   }
 
-  /** The node that leads, as {@code asked} tells, once there is one. */
+  /** Waits for a leader, and returns it as {@code asked} reports it. */
   int leader(int asked) throws Exception {
     try (var scheduler = ThreadScheduler.create("leader");
         var control =
@@ -207,9 +207,7 @@ final class ClusterProcesses implements AutoCloseable {
     return made;
   }
 
-  /**
-   * Makes a bucket once the cluster can: on a busy machine the first leader may not be the last.
-   */
+  /** Creates a bucket with retries, because the leader may change on a busy machine. */
   static KeyValue bucket(Connection client, int history) throws Exception {
     var config = KeyValueConfiguration.builder().name("B").maxHistoryPerKey(history).build();
     Eventually.until(LONG, "a bucket", () -> created(client, config));

@@ -99,7 +99,7 @@ class DemoIT {
     assertFalse(shown.contains("\tat "), shown);
   }
 
-  /** What the demo shows, which has to end well. */
+  /** Returns the output of the demo, which must succeed. */
   private static String passes(String... arguments) throws Exception {
     Process demo =
         new ProcessBuilder(ServerProcess.command(arguments)).redirectErrorStream(true).start();

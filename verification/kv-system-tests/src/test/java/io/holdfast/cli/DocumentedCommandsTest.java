@@ -45,7 +45,7 @@ class DocumentedCommandsTest {
           "spotless:apply",
           "exec:java");
 
-  /** In the place of a word that the reader puts in. */
+  /** A placeholder that the reader replaces. */
   private static final Pattern PLACEHOLDER = Pattern.compile("[A-Z_,…]+|\\d+");
 
   @Test

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("extended")
 class FailingDiskIT {
-  /** Of one thread: enough for it to have acknowledged something before. */
+  /** Counted per thread, and high enough that a write has been acknowledged before. */
   private static final int FAILING_SYNC = 25;
 
   @TempDir Path directory;
 
-  /** One sync fails, and the next one would succeed: nobody may try it. */
+  /** One sync fails. The next would succeed, but must not be attempted. */
   @Test
   @Tag("G16")
   void shouldExitOnTheFirstFailedSyncAndKeepAcknowledgedWrites() throws Exception {

@@ -30,7 +30,7 @@ class FlippedFilesIT {
   private static final int FLIPS = Integer.getInteger("holdfast.flips", 6);
   private static final long SEED = Long.getLong("holdfast.flips.seed", 1);
 
-  /** What says that a process is alive, and means nothing once it is not; and what keeps space. */
+  /** Files that only show that a process is alive, or only reserve space. */
   private static final Set<String> WITHOUT_CONTENT = Set.of("lock", "holder", "reserve");
 
   /** Most of a segment is empty; two flips out of three fall before this byte. */
@@ -80,7 +80,10 @@ class FlippedFilesIT {
     return new Flip(file, random.nextLong(reach), random.nextInt(Byte.SIZE));
   }
 
-  /** Whether the start was refused, by exit code and name of the file; else all is right. */
+  /**
+   * Returns whether the start was refused, with the right exit code and file name. Otherwise the
+   * data must be intact.
+   */
   private boolean refusesOrServes(Flip flip, Path data, AcknowledgedPuts puts) throws Exception {
     var before = Files.readAllBytes(flip.file());
     flip.turn();

@@ -15,7 +15,7 @@ record Footprint(long heapBytes, long meters, long threads, long descriptors) {
   /** About 35 bytes for each operation between the two samples of a one-hour soak. */
   private static final long HEAP_MARGIN = 4 << 20;
 
-  /** Thread pools and connections breathe, and some meters appear with their first event. */
+  /** The numbers of threads and connections vary, and some meters appear with their first event. */
   private static final long COUNT_MARGIN = 16;
 
   static Footprint of(long pid, long meters) throws IOException, InterruptedException {

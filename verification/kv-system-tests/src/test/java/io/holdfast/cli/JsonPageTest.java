@@ -219,7 +219,7 @@ class JsonPageTest {
     var watch =
         CompletableFuture.supplyAsync(
             () -> Holdfast.run("config", "watch", "app", "--count", "1", "--json", "--url", url));
-    for (long i = 0; !watch.isDone(); i++) { // It shows what comes after its own beginning.
+    for (long i = 0; !watch.isDone(); i++) { // It shows only changes made after it has started.
       bucket.put("limits.parallel", Bytes.utf8(Long.toString(i)));
     }
     printed.put("config watch", fields());
@@ -272,7 +272,7 @@ class JsonPageTest {
       stopped = true;
     } finally {
       if (!stopped) {
-        // What went wrong is told by what was thrown.
+        // The thrown exception reports the failure.
         Holdfast.run("cluster", "stop", "--dir", directory.resolve("trial").toString());
       }
     }

@@ -202,7 +202,7 @@ class LauncherIT {
     }
   }
 
-  /** Until the one that makes it has ended as well; bounded by the class's time-out. */
+  /** Waits for the process that creates it to exit too. The class's timeout bounds the wait. */
   private void awaitArchive() throws IOException, InterruptedException {
     Path lock = target.resolve("holdfast-archive.lock");
     while (!hasArchive()) {

@@ -103,7 +103,10 @@ class LocalClusterIT {
     return err.toString(StandardCharsets.UTF_8);
   }
 
-  /** As a process of its own, whose output has to end with it although the nodes run on. */
+  /**
+   * Runs in its own process, whose output must close when it exits, although the nodes keep
+   * running.
+   */
   private Map<String, String> start() throws Exception {
     // Three JVMs begin at once, on a machine that may be busy.
     String[] words = {
@@ -127,7 +130,7 @@ class LocalClusterIT {
   }
 
   private void put(String url, String key) throws Exception {
-    // Whoever leads may just have gone.
+    // The leader may just have stopped.
     Eventually.until(
         LONG, "put " + key, () -> holdfast("kv", "put", "b", key, "v", "--url", url) == 0);
   }
@@ -176,7 +179,7 @@ class LocalClusterIT {
     check(url(urls, "n3"), "three", "two");
   }
 
-  /** Whatever of it is already running: none can serve without the others. */
+  /** This includes nodes that are already running, because none can serve without the others. */
   @Test
   void shouldStartOnlyStoppedNodes() throws Exception {
     var urls = start();
@@ -196,7 +199,7 @@ class LocalClusterIT {
     return process.isAlive() && process.info().command().isPresent();
   }
 
-  /** Nothing starts as long as one port is another's. */
+  /** No node starts while another process uses one of the ports. */
   private void takePort(String url) throws IOException {
     int port = Integer.parseInt(url.substring(url.lastIndexOf(':') + 1));
     try (var taken =

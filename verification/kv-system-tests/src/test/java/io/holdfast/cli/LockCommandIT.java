@@ -50,7 +50,7 @@ class LockCommandIT {
 
   @AfterEach
   void endCommands() throws Exception {
-    server.resume(); // A test that failed may have left it standing still.
+    server.resume(); // A failed test may have left it paused.
     for (Process process : started) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly().waitFor();

@@ -83,7 +83,7 @@ class MembershipIT {
     start(name, directory.resolve(name), more);
   }
 
-  /** How a server ends by itself, whether it has served before or not. */
+  /** Waits for a server to exit by itself, whether or not it has served. */
   private int endOf(String name, String... more) throws Exception {
     try {
       start(name, more);
@@ -104,7 +104,7 @@ class MembershipIT {
   /** What a command printed, and how it ended. */
   private record Ran(int status, String output) {}
 
-  /** In this process: waiting for a cluster is not to start one after another. */
+  /** Runs in this process, so that polling the cluster does not start many JVMs. */
   private static Ran holdfast(String... arguments) {
     PrintStream realOut = System.out;
     var output = new ByteArrayOutputStream();
@@ -124,7 +124,7 @@ class MembershipIT {
     return holdfast(words.toArray(String[]::new));
   }
 
-  /** The same until it is done: a leader may be due first. */
+  /** Retries until the command succeeds, because a leader may have to be elected first. */
   private String done(String at, String... arguments) throws Exception {
     var last = new ArrayList<Ran>();
     Eventually.until(
@@ -164,7 +164,7 @@ class MembershipIT {
     return made;
   }
 
-  /** Once it answers: a leader may be due first. */
+  /** Waits for an answer, because a leader may have to be elected first. */
   private static KeyValue bucket(Connection client) throws Exception {
     return Eventually.once(LONG, IOException.class, () -> client.keyValue("B"));
   }
@@ -216,7 +216,7 @@ class MembershipIT {
     put(kv, "two");
     check(server("n2"), "alone", "three", "two");
     check(server("n3"), "alone", "three", "two");
-    // Later starts are with the same words.
+    // Later starts use the same arguments.
     start("n1", "--cluster", peer("n1"));
     server("n2").close();
     start("n2", "--join", second);
@@ -239,11 +239,11 @@ class MembershipIT {
     put(kv, "without");
     Path lost = directory.resolve("lost");
     Files.move(directory.resolve("n2"), lost);
-    // It does not come back as if nothing had been.
+    // It must not rejoin as if nothing had happened.
     var empty =
         assertThrows(ServerProcess.DidNotStartException.class, () -> start("n2", "--cluster", all));
     assertEquals(ExitCode.USAGE, empty.status(), empty.getMessage());
-    // Nor when the script that starts it still has the words of the first start.
+    // This also holds if its script still has the arguments of the first start.
     assertEquals(ExitCode.LOCAL_FAULT, endOf("n2", "--cluster", all, "--new-cluster"));
     String why = Files.readString(directory.resolve("n2.err"));
     assertTrue(why.contains("run 'holdfast cluster heal'"), why);

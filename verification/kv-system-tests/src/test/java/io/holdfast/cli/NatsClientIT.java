@@ -183,7 +183,7 @@ class NatsClientIT {
     assertEquals(code, assertThrows(JetStreamApiException.class, call).getApiErrorCode());
   }
 
-  /** Writes down what a watcher hears. */
+  /** Records a watcher's events. */
   private static final class Recorder implements KeyValueWatcher {
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     private final List<String> all = new ArrayList<>();

@@ -61,7 +61,7 @@ class PartitionDeploymentIT {
   }
 
   @Test
-  void shouldKeepTenantsRunningBesideACrashLoop() throws Exception {
+  void shouldKeepTenantsRunningDuringACrashLoop() throws Exception {
     awaitEven(30, List.of(start(Work.POLL, 30), start(Work.POLL, 30)));
     idleNanos.set(0);
     terms.set(0);

@@ -64,7 +64,7 @@ class PausedNodeIT {
     cluster.close();
   }
 
-  /** A client of one node alone, which tries as long as this test does. */
+  /** A client of a single node, which retries for the whole test. */
   private KeyValueStore client(int node) throws InterruptedException {
     var store =
         RemoteStore.connect(
@@ -74,8 +74,8 @@ class PausedNodeIT {
   }
 
   /**
-   * Each node in turn, so that whoever leads is among them. A read and a write reach the node while
-   * it stands still, so that it looks at them before it has heard that there is another leader.
+   * Pauses each node in turn, which includes the leader. A read and a write reach the paused node,
+   * so it handles them before it learns of the new leader.
    */
   @Test
   void shouldServeNoStaleDataAndExpireNothingEarlyWhenANodeResumes() throws Exception {
@@ -133,7 +133,7 @@ class PausedNodeIT {
     }
   }
 
-  /** Does {@code step} once the cluster can. */
+  /** Retries {@code step} until the cluster serves. */
   private static <T> T once(Eventually.Step<T> step) throws Exception {
     return Eventually.once(LONG, HoldfastException.class, step);
   }

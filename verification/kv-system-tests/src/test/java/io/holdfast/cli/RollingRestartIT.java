@@ -25,7 +25,7 @@ class RollingRestartIT {
   private static final Logger log = LoggerFactory.getLogger(RollingRestartIT.class);
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /** What an application may be asked to wait for: many times a hand-over, on a busy machine. */
+  /** The longest acceptable wait: many times a leadership transfer on a busy machine. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private static final int WRITES_BETWEEN = 20;
@@ -66,7 +66,7 @@ class RollingRestartIT {
   @Test
   void shouldServeThroughARollingRestartAndLoseNothing() throws Exception {
     awaitWrites();
-    // The leader twice: as the first to go, and wherever the lead has gone to then.
+    // The leader is stopped twice: first the original one, and later its successor.
     int first = cluster.leader(1);
     restart(first);
     for (int node : ClusterProcesses.NODES) {
@@ -108,7 +108,7 @@ class RollingRestartIT {
     awaitWrites();
   }
 
-  /** Until each writer has gone on, so that it is under load that nodes come and go. */
+  /** Waits for progress of each writer, so that nodes stop and start under load. */
   private void awaitWrites() throws Exception {
     for (SharedCounter writer : writers) {
       long from = writer.done();

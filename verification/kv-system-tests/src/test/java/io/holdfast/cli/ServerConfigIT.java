@@ -44,7 +44,7 @@ class ServerConfigIT {
   private static final String ADMIN = "marker-of-the-admin";
   private static final String READER = "marker-of-the-reader";
 
-  /** Once, since another hash of the same password is another password to a running server. */
+  /** Hashed once, because a running server treats a new hash as a new password. */
   private static final String HASH = Secret.hashOf(ADMIN);
 
   @TempDir private static Path keys = Path.of("");
@@ -159,7 +159,7 @@ class ServerConfigIT {
     }
   }
 
-  /** What a parent has its child ignore stays so in the child's children: this JVM's servers. */
+  /** A signal that this JVM inherited as ignored is also ignored by the servers that it starts. */
   private static void assumeHangUpIsHeard() throws IOException {
     Path status = Path.of("/proc/self/status");
     if (Files.exists(status)) {

@@ -34,7 +34,7 @@ class ServerCrashIT {
       Integer.getInteger("holdfast.crash.kills", Boolean.getBoolean("holdfast.soak") ? 20 : 2);
   private static final int CALLERS = 64;
 
-  /** Enough to be in the middle of things, different each time, so that the kill falls anywhere. */
+  /** Varies with each round, so that the kill hits different points of the work. */
   private static final int ACKNOWLEDGED_BEFORE_KILL = 300;
 
   @TempDir Path directory;

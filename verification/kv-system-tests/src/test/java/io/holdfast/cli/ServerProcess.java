@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerProcess implements AutoCloseable {
   private static final String FIRST_LINE = "listening on ";
 
-  /** Many times what a start takes where the machine is busy. */
+  /** Many times the start-up time on a busy machine. */
   private static final long START_SECONDS = 120;
 
   private final Process process;
@@ -36,7 +36,7 @@ public final class ServerProcess implements AutoCloseable {
     return startUnder(List.of(), data, port, options);
   }
 
-  /** The same as a child of another program, which ends with it and with its exit status. */
+  /** Starts a server under a wrapper program, which exits with the server's status. */
   public static ServerProcess startUnder(
       List<String> program, Path data, int port, String... options) throws IOException {
     var arguments = new ArrayList<String>();
@@ -58,7 +58,7 @@ public final class ServerProcess implements AutoCloseable {
     return new ServerProcess(process, line.substring(FIRST_LINE.length()));
   }
 
-  /** Null when it ends without one, or is ended since it says nothing for too long. */
+  /** Returns null if the server exits without a line, or is killed because it stays silent. */
   private static @Nullable String firstLine(Process process) throws IOException {
     var patience = new CompletableFuture<Void>();
     var unused =
@@ -94,7 +94,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** By itself, within a moment, since its output has ended; else with what it has started. */
+  /** Its output has closed, so it should exit soon. Otherwise kills it and its descendants. */
   private static void end(Process process) {
     try {
       process.waitFor(10, TimeUnit.SECONDS);
@@ -148,7 +148,7 @@ public final class ServerProcess implements AutoCloseable {
     process.waitFor();
   }
 
-  /** SIGSTOP: it neither answers nor notices. */
+  /** Pauses the server with SIGSTOP. */
   public void pause() throws IOException, InterruptedException {
     signal("STOP");
   }

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several writers that count in one key, by compare and set over jnats, each in a part of
- * its own: so a writer can tell whether an increment happened whose answer it did not get. It tries
- * again as an application does. Runs until it is told to stop; read by other threads.
+ * One of several writers that increment one key by compare-and-set through jnats. Each has its own
+ * part of the value, so it can check an increment whose reply was lost. Retries as an application
+ * does, until it is stopped. Other threads read its results.
  */
 final class SharedCounter implements Runnable {
   private static final String KEY = "counter";
@@ -45,7 +45,7 @@ final class SharedCounter implements Runnable {
     this.patience = patience;
   }
 
-  /** Makes the key; whether it is there now, be it by an earlier try. */
+  /** Creates the key, and returns whether it now exists, possibly from an earlier attempt. */
   static boolean created(KeyValue kv) {
     try {
       kv.create(KEY, new Seen(Map.of(), 0).with("start", 0));
@@ -63,7 +63,7 @@ final class SharedCounter implements Runnable {
     }
   }
 
-  /** What everybody has counted, and the revision. */
+  /** The counts of all writers, and the revision. */
   record Seen(Map<String, Long> counts, long revision) {
     private static Seen of(KeyValueEntry entry) {
       var counts = new TreeMap<String, Long>();
@@ -102,7 +102,7 @@ final class SharedCounter implements Runnable {
     try {
       while (!stopping) {
         increment();
-        // Gives way, or the writer whose node leads would win against the others every time.
+        // Backs off, because the writer on the leader would otherwise always win.
         pause(ThreadLocalRandom.current().nextLong(MOST_REST_MILLIS));
       }
     } catch (AssertionError e) {
@@ -128,7 +128,7 @@ final class SharedCounter implements Runnable {
     TimeUnit.MILLISECONDS.sleep(millis);
   }
 
-  /** Whether the count is at {@code next} now, be it by an earlier try. */
+  /** Returns whether the count is now {@code next}, possibly from an earlier attempt. */
   private boolean tried(long next, long began) {
     try {
       Seen seen = read(kv);
@@ -159,17 +159,17 @@ final class SharedCounter implements Runnable {
     return done.get();
   }
 
-  /** The longest that one took, all its tries together. */
+  /** Returns the duration of the slowest increment, including its retries. */
   Duration longest() {
     return Duration.ofNanos(longestNanos.get());
   }
 
-  /** Starts anew with what {@link #longest} tells. */
+  /** Resets {@link #longest}. */
   void forgetLongest() {
     longestNanos.set(0);
   }
 
-  /** How far it is, for a message. */
+  /** Describes the progress, for a failure message. */
   @Override
   public String toString() {
     return "%s: %d done, %d tries refused, the last: %s"
@@ -180,7 +180,7 @@ final class SharedCounter implements Runnable {
     stopping = true;
   }
 
-  /** Fails as it has failed, if it has. */
+  /** Rethrows the writer's failure, if any. */
   void check() {
     AssertionError failed = failure;
     if (failed != null) {

@@ -181,7 +181,7 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
         Mono.defer(() -> ran.get() ? Mono.empty() : Mono.error(new SkippedException())));
   }
 
-  /** Runs the work in a new process, as it were, with a new term. */
+  /** Runs the work with a new term, as a new process would. */
   private Mono<Void> inJob(Mono<Void> work) {
     return Mono.using(
         () -> Jobs.on(Bank.STORE, options -> options.bucket(name())),

@@ -8,7 +8,7 @@ import org.springframework.stereotype.Component;
 
 @Component
 class Reports {
-  /** Stands for what a report is written to. */
+  /** Represents the destination of a report. */
   interface Storage {
     void write(FencingToken token, String report);
   }

@@ -27,7 +27,7 @@ final class WatchFixture {
     table.insert(stored(key, revision));
   }
 
-  /** Writes a key of which one entry is kept, which goes in the same step. */
+  /** Writes a key with a history of one, which removes its previous entry in the same step. */
   void overwrite(String key, long revision) {
     KeyTrace trace = Objects.requireNonNull(table.trace(key), "a key that was inserted");
     table.append(trace, stored(key, revision), 1);

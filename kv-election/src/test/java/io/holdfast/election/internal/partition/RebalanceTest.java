@@ -116,7 +116,7 @@ class RebalanceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 7, 8, 9, 10, 13})
-  void shouldKeepEveryPartitionRunningBesideAWorkerInACrashLoop(int periodSeconds) {
+  void shouldKeepEveryPartitionRunningDespiteAWorkerInACrashLoop(int periodSeconds) {
     startThree(Duration.ZERO);
 
     for (int i = 0; i < 10; i++) {

@@ -61,7 +61,7 @@ class FenceFilterTest {
     assertEquals(List.of(), served);
   }
 
-  /** The data's own refusal, as it is or as a framework wraps it. */
+  /** The resource's own rejection, plain or wrapped by a framework. */
   @Test
   void shouldReturn412WhenTheHandlerThrowsStaleTokenException() throws Exception {
     var stale = new StaleTokenException("invoice 42", OLD, NEW);
@@ -84,7 +84,7 @@ class FenceFilterTest {
     }
   }
 
-  /** Over HTTP, through the filter; an empty {@code token} is none. */
+  /** Sends an HTTP request through the filter. An empty {@code token} is omitted. */
   private HttpResponse<String> send(String method, String token) throws Exception {
     try (var server = new FilteredServer(new FenceFilter(guard), service)) {
       var request =

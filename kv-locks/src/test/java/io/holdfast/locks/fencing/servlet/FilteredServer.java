@@ -17,8 +17,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JDK's server with one servlet filter before a service: as much of a container as the filter
- * sees. What it calls beyond that fails.
+ * The JDK's HTTP server with one servlet filter in front of a service. Implements only the
+ * container methods that the filter uses; all others fail.
  */
 final class FilteredServer implements AutoCloseable {
   private final HttpServer server;

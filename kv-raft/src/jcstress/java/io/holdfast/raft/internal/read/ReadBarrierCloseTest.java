@@ -47,7 +47,7 @@ public class ReadBarrierCloseTest {
 
   @Arbiter
   public void check(ZZZ_Result result) {
-    // The rounds that had begun end by themselves; there may be another one behind each.
+    // Rounds that have started end by themselves, and each may be followed by another.
     for (int i = 0; i < rounds.size(); i++) {
       rounds.get(i).confirmed();
     }

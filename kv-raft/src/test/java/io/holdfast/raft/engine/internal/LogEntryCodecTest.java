@@ -35,7 +35,7 @@ class LogEntryCodecTest {
     assertEquals(List.of(), read.getOldLearners());
   }
 
-  /** A form that is on disks: changed only together with a new version. */
+  /** This format is stored on disk, so a change needs a new version. */
   @Test
   void shouldKeepTheMemberEncodingUnchanged() {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);

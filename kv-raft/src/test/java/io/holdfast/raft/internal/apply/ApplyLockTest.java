@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@SuppressWarnings("FutureReturnValueIgnored") // each test asks for the answers it is about
+@SuppressWarnings("FutureReturnValueIgnored") // each test checks the results that it needs
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class ApplyLockTest {
   private final ApplyLock turn = new ApplyLock();

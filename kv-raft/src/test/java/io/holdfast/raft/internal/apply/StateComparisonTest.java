@@ -84,7 +84,7 @@ class StateComparisonTest {
     return Command.Write.of("B", WriteOptions.DEFAULT.put("k", Bytes.utf8(value)));
   }
 
-  /** Every node applies the same, but for the values of one put. */
+  /** All nodes apply the same entries, except for the value of one put. */
   private void apply(String one, String two, String three) {
     var values = List.of(one, two, three);
     for (Node each : nodes.values()) {
@@ -131,7 +131,7 @@ class StateComparisonTest {
     assertEquals(List.of(), stopped);
   }
 
-  /** Of two that differ nobody knows which is right; the third one tells. */
+  /** If two states differ, only the third shows which is correct. */
   @Test
   void shouldRetryANodeThatDidNotReply() {
     apply("v", "other", "v");
@@ -159,7 +159,7 @@ class StateComparisonTest {
     assertTrue(stopped.get(0).startsWith("3: "), stopped::toString);
   }
 
-  /** Releases that write states in unlike forms run side by side while a cluster is upgraded. */
+  /** During an upgrade, releases with different state formats run side by side. */
   @Test
   void shouldNotCompareHashesOfDifferentFormats() {
     apply("v", "v", "v");

@@ -54,7 +54,7 @@ class CronPatternTest {
   }
 
   @Test
-  void sixFieldsMeanWhatSpringMeans() {
+  void shouldInterpretSixFieldsAsSpringDoes() {
     var differences = new ArrayList<String>();
     for (int seed = 0; seed < 3000; seed++) {
       var random = new SplittableRandom(seed);

@@ -87,7 +87,7 @@ class CronTicksTest {
         ticks("* * 3 * * *", "2026-07-03T03:00:00.3+02:00", 1));
   }
 
-  /** So that a leader that begins to look in the middle finds the same ticks as the one before. */
+  /** A leader that starts in the middle must find the same ticks as its predecessor. */
   @ParameterizedTest
   @ValueSource(strings = {"30 2 * * *", "*/20 * * * *", "0 2,3 * * *", "15 */2 * * *"})
   void shouldComputeTheSameTicksFromAnyStartTime(String expression) {

@@ -26,7 +26,7 @@ class RunRecordsTest {
           "host 1",
           "");
 
-  /** People read it in the store, and later releases too. */
+  /** Both operators and later releases read this format. */
   @Test
   void shouldWriteOneTextLinePerField() {
     assertEquals(

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class JnatsTest {
   static final int WRONG_LAST_SEQUENCE = 10071;
 
-  /** What the server does in its own time, such as expiry, is done by then. */
+  /** Long enough for the server's background work, such as expiry. */
   private static final Duration SERVERS_OWN_TIME = Duration.ofSeconds(15);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -134,7 +134,7 @@ abstract class JnatsTest {
     Assumptions.assumeTrue(there, reason);
   }
 
-  /** Asks again until the answer fits, since the server does this in its own time. */
+  /** Polls until the result matches, because the server does this in the background. */
   static <T> T eventually(Callable<T> question, Predicate<T> fits) throws Exception {
     long end = System.nanoTime() + SERVERS_OWN_TIME.toNanos();
     while (true) {
@@ -163,7 +163,7 @@ abstract class JnatsTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Entries in words: a=1, a DELETE. */
+  /** Formats entries as text: a=1, a DELETE. */
   static List<String> lines(List<KeyValueEntry> entries) {
     return entries.stream().map(JnatsTest::line).toList();
   }

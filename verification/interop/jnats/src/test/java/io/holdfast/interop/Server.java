@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The server that a test speaks with: it has an address, and may be one that a test can end. */
+/** The server under test. It has an address, and some kinds can be restarted. */
 interface Server extends AutoCloseable {
   String url();
 
@@ -26,7 +26,7 @@ interface Server extends AutoCloseable {
     return environment("INTEROP_URL").<Server>map(Foreign::new).orElseGet(InProcess::new);
   }
 
-  /** One that the test may end; empty when the server is not ours to end. */
+  /** Returns a server that the test may stop, or empty for an external server. */
   static Optional<Server> expendable(Path directory) throws IOException, InterruptedException {
     if (environment("INTEROP_URL").isEmpty()) {
       return Optional.of(new InProcess());
@@ -70,7 +70,7 @@ interface Server extends AutoCloseable {
     }
   }
 
-  /** Somebody's, which runs before and after the test. */
+  /** An external server, which runs before and after the test. */
   record Foreign(String url) implements Server {
     @Override
     public void restart() {
@@ -102,7 +102,7 @@ interface Server extends AutoCloseable {
       }
     }
 
-    // The answer goes to a file: the server inherits what it is not given, and would hold a pipe.
+    // The output goes to a file, because the server would inherit a pipe and keep it open.
     private static String run(String... command) throws IOException, InterruptedException {
       Path answer = Files.createTempFile("interop-server", ".out");
       try {

@@ -10,7 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** What a watcher hears, in order; "end" stands for the end of the initial entries. */
+/** Records a watcher's events in order. "end" marks the end of the initial entries. */
 final class Watched implements KeyValueWatcher {
   static final String END = "end";
 
@@ -37,7 +37,7 @@ final class Watched implements KeyValueWatcher {
     return options.clone();
   }
 
-  /** The next {@code n}, in words. */
+  /** Returns the next {@code n} events as text. */
   List<String> next(int n) throws InterruptedException {
     return take(n).stream().map(Heard::line).toList();
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PaceTest {
-  /** A caller that comes late is charged from when its send was due, not from when it came. */
+  /** A late caller's latency counts from the scheduled time of its send. */
   @Test
   void shouldReturnTheScheduledSendTimeEvenWhenLate() {
     long start = System.nanoTime() - TimeUnit.SECONDS.toNanos(10);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A process whose workers add to {@link GuardedCounters} under mutexes, until it is killed. It
- * gives up for no reason but the counters' end.
+ * A process whose workers increment {@link GuardedCounters} under mutexes, until it is killed or
+ * the counters close.
  */
 final class CountingWorkers {
   static final int THREADS = 4;
@@ -77,12 +77,12 @@ final class CountingWorkers {
         String name = LOCKS.get(random.nextInt(LOCKS.size()));
         try (MutexHandle held = locks.mutex(name).acquire(LONGEST_WAIT)) {
           Duration work = random.nextInt(SHORT_SECTIONS) == 0 ? LONG_WORK : Duration.ZERO;
-          // Asked after the answer: while this still holds, nobody can have come later.
+          // Checked after the reply: if the lock is still held, there can be no later holder.
           if (!counters.add(name, held.token(), work) && held.held()) {
             counters.violation(held.token() + " was refused while it was held");
           }
         } catch (HoldfastException faults) {
-          // No answer in time, or lost: the next round tells whether all is well again.
+          // A timeout or a lost lock. The next round shows whether the cluster has recovered.
         }
       }
     } catch (IOException | InterruptedException end) {

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** What is done to the disk of a node, and to what lies on it. Stateless. */
+/** Faults of a node's disk and files. Stateless. */
 final class DiskFaults {
   /** The exit status of a server whose disk has failed. */
   private static final int FAILED_DISK = 7;
 
-  /** The ones of a server that says what is wrong with its directory: what to do, or what broke. */
+  /** The exit statuses of a server that reports a problem with its directory. */
   private static final Set<Integer> REFUSALS = Set.of(2, FAILED_DISK);
 
   static final String SYNCS = "fdatasync,fsync";
@@ -59,7 +59,7 @@ final class DiskFaults {
     Injected tracer = traced(cluster, node, SYNCS, "error=EIO:when=1");
     boolean ended = cluster.node(node).endsWithin(Duration.ofSeconds(10));
     tracer.heal();
-    // The one that failed may have been the last before the tracer went.
+    // The failed call may have been the last before the tracer detached.
     if (!ended && !cluster.node(node).endsWithin(Duration.ofSeconds(1))) {
       throw new VoidException("n" + node + " met no failed sync");
     }
@@ -89,7 +89,7 @@ final class DiskFaults {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    // It ends at once where it may not look into processes, and with a node that the fault ends.
+    // It exits at once if it may not trace processes, and also when the fault stops the node.
     if (tracer.waitFor(300, TimeUnit.MILLISECONDS)
         && !cluster.node(node).endsWithin(Duration.ofSeconds(1))) {
       throw new VoidException("strace ended with " + tracer.exitValue());
@@ -122,7 +122,7 @@ final class DiskFaults {
     return damage(cluster, node, random, RandomAccessFile::setLength);
   }
 
-  /** What is done to a file at one place. */
+  /** Damages a file at one position. */
   @FunctionalInterface
   private interface Damage {
     void at(RandomAccessFile content, long place) throws IOException;

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Episode {
   private static final long CONVERGE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** One of each library at each node, and one of each that goes where it can. */
+  /** For each library, one client at each node and one that fails over. */
   private static final int CLIENTS = 2 * FaultCluster.NODES + 2;
 
   private final FaultCluster cluster;
@@ -107,7 +107,9 @@ final class Episode {
     threads.forEach(Thread::start);
   }
 
-  /** Waits until the cluster is whole again and serves each client; what is wrong if not. */
+  /**
+   * Waits until the cluster has recovered and serves each client. Otherwise reports the problems.
+   */
   List<String> settle() throws InterruptedException {
     var wrong = new ArrayList<String>();
     awaitWhole(wrong);
@@ -159,7 +161,7 @@ final class Episode {
     try {
       connection.keyValueManagement().delete(bucket);
     } catch (JetStreamApiException | IOException unanswered) {
-      // Left behind then; the next episode has its own.
+      // It is left behind, and the next episode uses its own.
     } finally {
       connection.close();
     }
@@ -173,12 +175,12 @@ final class Episode {
         wrong.add("the cluster is not whole a minute after the last fault: " + trouble);
         return;
       }
-      TimeUnit.MILLISECONDS.sleep(100); // between two looks; bounded above
+      TimeUnit.MILLISECONDS.sleep(100); // polling interval; the loop is bounded
       trouble = cluster.trouble();
     }
   }
 
-  /** A whole cluster serves each client that goes on asking, wherever it is connected. */
+  /** A healthy cluster serves every client that keeps retrying, at any node. */
   private void awaitWrites(List<String> wrong) throws InterruptedException {
     long end = System.nanoTime() + CONVERGE_NANOS;
     Map<MixClient, Integer> before = new HashMap<>();
@@ -195,7 +197,7 @@ final class Episode {
                             + " can write nothing a minute after the cluster was whole again"));
         return;
       }
-      TimeUnit.MILLISECONDS.sleep(20); // between two looks; bounded above
+      TimeUnit.MILLISECONDS.sleep(20); // polling interval; the loop is bounded
     }
   }
 

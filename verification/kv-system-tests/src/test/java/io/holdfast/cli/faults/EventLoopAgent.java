@@ -54,7 +54,7 @@ public final class EventLoopAgent {
   }
 
   public static void premain(String directory) {
-    // Beside the start of the node, which it would otherwise delay by seconds.
+    // Runs concurrently with the node's start, which it would otherwise delay by seconds.
     var thread = new Thread(() -> recording(Path.of(directory)).start(), "event-loop-agent");
     thread.setDaemon(true);
     thread.start();

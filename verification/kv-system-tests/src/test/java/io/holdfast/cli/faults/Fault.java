@@ -13,7 +13,7 @@ import java.util.Set;
 enum Fault {
   /** SIGKILL of one node. */
   KILL,
-  /** SIGKILL of whoever leads. */
+  /** SIGKILL of the leader. */
   KILL_LEADER,
   /** SIGKILL of all at once. */
   KILL_ALL,
@@ -21,13 +21,13 @@ enum Fault {
   RESTART,
   /** SIGSTOP of one node. */
   PAUSE,
-  /** SIGSTOP of whoever leads, for longer than an election takes. */
+  /** SIGSTOP of the leader, for longer than an election takes. */
   PAUSE_LEADER,
-  /** The leader can reach nobody, and nobody the leader. */
+  /** The leader is isolated in both directions. */
   ISOLATE_LEADER,
-  /** The same of any node. */
+  /** Any one node is isolated. */
   ISOLATE,
-  /** The same of a follower. */
+  /** A follower is isolated. */
   ISOLATE_FOLLOWER,
   /** A follower cannot connect to the leader, whose own connections to it still work. */
   NO_FORWARDING,
@@ -35,7 +35,7 @@ enum Fault {
   DROP_CLIENTS,
   /** The same, while nothing at all reaches one follower. */
   DEAD_ADDRESS,
-  /** One node is heard, and hears no answers. */
+  /** One node can send, but receives no replies. */
   ONE_WAY,
   /** Two nodes do not reach each other; the third reaches both. */
   BRIDGE,
@@ -53,7 +53,7 @@ enum Fault {
   PEER_MTU,
   /** The same between the leader and its clients. */
   CLIENT_MTU,
-  /** The lead is handed to a node of choice. */
+  /** Leadership is transferred to a chosen node. */
   TRANSFER,
   /** Each sync of the leader takes 200 ms. */
   SLOW_DISK,
@@ -87,9 +87,9 @@ enum Fault {
   BLOCKED_LOG_CLIENTS,
   /** A node starts again with its clock an hour ahead, or behind. */
   CLOCK,
-  /** One bit of one file of a node that is down is another one. */
+  /** One bit flips in a file of a stopped node. */
   FLIP,
-  /** One file of a node that is down ends earlier. */
+  /** A file of a stopped node is truncated. */
   TRUNCATE,
   /** A node loses its directory. */
   WIPE,
@@ -112,7 +112,7 @@ enum Fault {
     return this == FULL_FOLLOWER || this == FULL_LEADER || this == FULL_ALL;
   }
 
-  /** Whether it leaves all processes as they are, so that one of them can be hit as well. */
+  /** Returns whether it affects no process, so that it can be combined with a process fault. */
   boolean leavesProcessesAlone() {
     return OF_LINKS.contains(this);
   }
@@ -125,7 +125,7 @@ enum Fault {
         && faults.stream().filter(fault -> fault != DROP_CLIENTS && fault != DELAY).count() <= 1;
   }
 
-  /** It did not become what it was to be. */
+  /** Thrown if a fault could not be injected. */
   static final class VoidException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -134,16 +134,16 @@ enum Fault {
     }
   }
 
-  /** A fault that is there, and how it goes away. */
+  /** An active fault, and the way to heal it. */
   interface Injected {
     void heal() throws IOException, InterruptedException;
   }
 
   /**
-   * Injects it.
+   * Injects the fault.
    *
-   * @throws VoidException when it did not become what it was to be
-   * @throws IllegalStateException when a server did not take it as it has to
+   * @throws VoidException if it could not be injected
+   * @throws IllegalStateException if a server reacted incorrectly
    */
   Injected inject(FaultCluster cluster, Random random)
       throws IOException, InterruptedException, VoidException {

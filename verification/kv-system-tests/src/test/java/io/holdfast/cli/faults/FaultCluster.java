@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes on a {@link FaultNet}. Confined to the thread that runs the mix, but that several
+ * Three nodes on a {@link FaultNet}. Confined to the thread that runs the mix, except that several
  * nodes may start at once.
  */
 final class FaultCluster implements AutoCloseable {
@@ -55,7 +55,7 @@ final class FaultCluster implements AutoCloseable {
     this.net = net;
   }
 
-  /** Starts all nodes on directories below {@code directory}; none is left when one does not. */
+  /** Starts all nodes on directories below {@code directory}. If one fails, all are stopped. */
   static FaultCluster start(Path directory) throws IOException, InterruptedException {
     return start(directory, "");
   }
@@ -100,7 +100,7 @@ final class FaultCluster implements AutoCloseable {
     return Objects.requireNonNull(nodes.get(node));
   }
 
-  /** Starts all, which are down, at once. */
+  /** Starts all nodes at once. They must be down. */
   void startAll(String... more) throws IOException, InterruptedException {
     var starts = new ArrayList<Callable<ServerProcess>>();
     for (int each = 1; each <= NODES; each++) {
@@ -142,7 +142,7 @@ final class FaultCluster implements AutoCloseable {
     return started;
   }
 
-  /** Has the cluster take a new directory in the place of a lost one. */
+  /** Replaces a node's lost directory with a new one. */
   void replace(int node) throws IOException, InterruptedException {
     delete(data(node));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
@@ -285,10 +285,10 @@ final class FaultCluster implements AutoCloseable {
   }
 
   /**
-   * Has everything run again, so that what went wrong in one episode is told once, and not by each
-   * later one: links pass, nodes that stand still go on, and nodes that are down start.
+   * Restores all links, resumes paused nodes and starts stopped ones, so that later episodes do not
+   * report the same failure again.
    *
-   * @return what no fault was to leave behind: nodes that were down
+   * @return the nodes that were unexpectedly down
    */
   List<String> restore() throws InterruptedException {
     net.heal(false);
@@ -328,7 +328,7 @@ final class FaultCluster implements AutoCloseable {
         .waitFor();
   }
 
-  /** Something to ask a cluster. */
+  /** A request to the cluster. */
   @FunctionalInterface
   interface Question<T> {
     CompletionStage<T> of(RemoteCluster cluster);
@@ -346,7 +346,7 @@ final class FaultCluster implements AutoCloseable {
     }
   }
 
-  /** The number of the node that leads, as any of them tells; empty when none does. */
+  /** Returns the leader's number as any node reports it, or empty if none does. */
   Optional<Integer> leader() throws InterruptedException {
     for (int node = 1; node <= NODES; node++) {
       @Nullable ClusterStatus status = status(node);
@@ -380,7 +380,7 @@ final class FaultCluster implements AutoCloseable {
             status.nodes().stream().allMatch(each -> each.ready() && each.applied() >= index));
   }
 
-  /** Whether all three have a vote, and answer, as each of them tells; why not, otherwise. */
+  /** Checks that every node reports three responding voters, and otherwise returns the reason. */
   String trouble() throws InterruptedException {
     for (int node = 1; node <= NODES; node++) {
       ClusterStatus status = status(node);

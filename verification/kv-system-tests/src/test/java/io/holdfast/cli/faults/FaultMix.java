@@ -18,12 +18,12 @@ final class FaultMix {
   /** On a slow machine a short mix takes longer rather than show nothing. */
   private static final int LEAST = 2;
 
-  /** Where faults are void again and again, there is an end to it. */
+  /** Ends the mix if faults repeatedly cannot be injected. */
   private static final int MOST_SHORT = 6;
 
   /**
-   * How often an episode is hit at most. Watches of an unmodified jnats notice only after 15 s that
-   * their node has started anew: what follows meanwhile costs no time, and they have to bear it.
+   * The maximum number of fault rounds in an episode. A jnats watch takes 15 s to notice that its
+   * node has restarted. Further faults in that time cost nothing, and it must survive them.
    */
   private static final int ONE_AFTER_ANOTHER = 5;
 
@@ -34,7 +34,7 @@ final class FaultMix {
   private final Consumer<String> out;
   private final Random order;
 
-  /** One seed for each episode, so that the order of faults does not hang on what comes of them. */
+  /** One seed for each episode, so that the order of faults does not depend on their outcomes. */
   private final Random details;
 
   private final List<Fault> bag = new ArrayList<>();
@@ -80,7 +80,9 @@ final class FaultMix {
         || (faults() < LEAST && episodes < MOST_SHORT && violations.isEmpty());
   }
 
-  /** Each kind in turn, in an order of the seed's: a short mix meets as many as it can. */
+  /**
+   * Each kind in turn, in an order set by the seed, so that a short mix covers as many as possible.
+   */
   private Fault next() {
     if (bag.isEmpty()) {
       bag.addAll(kinds);
@@ -96,7 +98,7 @@ final class FaultMix {
     try {
       episode = new Episode(cluster, number, random.nextLong());
     } catch (IOException stuck) {
-      // Each step was tried for a minute: that is no election.
+      // Each step was retried for a minute, which no election explains.
       var found = new ArrayList<>(List.of("could not begin: " + stuck.getMessage()));
       found.addAll(cluster.restore());
       note(number, found);
@@ -129,7 +131,7 @@ final class FaultMix {
     note(number, found);
   }
 
-  /** One fault, or two that overlap, with load before, and what they leave put right. */
+  /** Runs load, injects one fault or two overlapping ones, and heals them. */
   private void play(InjectedFaults faults, Random random) throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(1_000); // load before the fault
     Fault first = next();
@@ -139,10 +141,10 @@ final class FaultMix {
       faults.add(first);
     }
     if (first.leavesProcessesAlone() && random.nextInt(4) > 0) {
-      TimeUnit.MILLISECONDS.sleep(500); // the one within the other
+      TimeUnit.MILLISECONDS.sleep(500); // the second fault begins during the first
       faults.add(random.nextBoolean() ? Fault.KILL : Fault.PAUSE);
     }
-    TimeUnit.MILLISECONDS.sleep(1_500 + random.nextInt(4_000)); // the faults are there
+    TimeUnit.MILLISECONDS.sleep(1_500 + random.nextInt(4_000)); // the faults are active
     if (Fault.leaveAMajority(faults.kinds()) && time.toMinutes() >= 2 && random.nextBoolean()) {
       TimeUnit.SECONDS.sleep(8); // until a lease that is not renewed has ended
     }

@@ -48,7 +48,7 @@ class FaultMixIT {
           Fault.BRIDGE,
           Fault.WIPE);
 
-  /** For the last episode, each wait of which is bounded, where nothing comes back. */
+  /** Allows for a last episode in which every wait reaches its timeout. */
   private static final Duration SPARE = Duration.ofMinutes(10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -89,7 +89,7 @@ class FaultMixIT {
     assertTrue(mix.faults() >= 2, "only " + mix.faults() + " faults: nothing was shown");
   }
 
-  /** How long a test may take that is told how long to run, for which there is no annotation. */
+  /** Applies a timeout that depends on the configured duration, which an annotation cannot do. */
   private static <T> T interruptedAfter(Duration bound, Callable<T> step) throws Exception {
     var patience = new CompletableFuture<Void>();
     var unused =

@@ -16,9 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Where three nodes and a spare one listen, and a {@link FaultProxy} for each way from one to
- * another: all of them are told the same names, and every one has its own file of what these names
- * mean. Confined to the thread that runs the mix.
+ * The addresses of three nodes and a spare one, with a {@link FaultProxy} for each direction
+ * between them. All nodes use the same host names, and each has its own hosts file. Confined to the
+ * thread that runs the mix.
  */
 final class FaultNet implements AutoCloseable {
   private static final int NODES = FaultCluster.SPARE;
@@ -37,7 +37,7 @@ final class FaultNet implements AutoCloseable {
     this.net = "127." + random.nextInt(1, 255) + "." + random.nextInt(256) + ".";
   }
 
-  /** Opens all ways; the files are written to {@code directory}. */
+  /** Opens all proxies, and writes the hosts files to {@code directory}. */
   static FaultNet open(Path directory) throws IOException {
     var net = new FaultNet(directory);
     try {
@@ -58,7 +58,7 @@ final class FaultNet implements AutoCloseable {
     try {
       for (int node = 1; node <= NODES; node++) {
         for (int[] ports : List.of(peerPorts, movedPorts, clientPorts)) {
-          // All are held until the last is found, so that none is found twice.
+          // All ports stay bound until the last is chosen, so that none is chosen twice.
           var socket = new ServerSocket(0, 1, InetAddress.getByName(host(node)));
           held.add(socket);
           ports[node] = socket.getLocalPort();
@@ -106,7 +106,7 @@ final class FaultNet implements AutoCloseable {
     return net + (100 + 10 * from + to);
   }
 
-  /** What the names of all nodes mean to this one. */
+  /** Returns this node's hosts file. */
   Path hosts(int node) {
     return directory.resolve("n" + node + ".hosts");
   }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * What each node answers for each key once the load has ended. Several keys are read at once, but
- * each of them at one node after another: what one node has shown, the next may not take back.
- * Confined to one thread, which waits for those that read.
+ * Reads each key from each node after the load. Keys are read concurrently, but each key from one
+ * node after another, so a later node must not return an older value. Confined to one thread, which
+ * waits for the readers.
  */
 final class FinalReads {
   private final List<Connection> connections = new ArrayList<>();

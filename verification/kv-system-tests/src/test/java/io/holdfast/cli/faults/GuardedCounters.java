@@ -26,17 +26,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What workers in other processes change under a mutex: counters, each behind a fence, over
- * loopback. Every change names what its worker has read, so that one which passes the fence and
- * still comes between the two steps of another is found. Thread-safe: each connection has a thread,
- * a counter's value is touched inside its fence only.
+ * Fenced counters that workers in other processes change under a mutex, over loopback. Each write
+ * states the value that its worker read, which exposes a write between another worker's two steps.
+ * Thread-safe: each connection has a thread, and a value is accessed only inside its fence.
  */
 final class GuardedCounters implements AutoCloseable {
   private static final String STALE = "stale";
 
   /** A worker that is between its two steps, unless it is dead. */
   private record Visit(String process, long sinceNanos) {
-    /** Long enough to be there on purpose, and not so long that it is about to go. */
+    /** Long enough to be a deliberately slow section, but not yet near its end. */
     boolean isInTheMiddle() {
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
       return millis >= 20 && millis < CountingWorkers.LONG_WORK.toMillis() / 2;
@@ -79,12 +78,12 @@ final class GuardedCounters implements AutoCloseable {
     return changes.values().stream().mapToLong(AtomicLong::get).sum();
   }
 
-  /** How often a token came that was too old. */
+  /** Returns the number of requests with a stale token. */
   long refused() {
     return refused.get();
   }
 
-  /** A process one of whose workers has read and is to write, with some time in between. */
+  /** Returns a process with a worker that is pausing between its read and its write. */
   Optional<String> inTheMiddle() {
     return counters.values().stream()
         .flatMap(counter -> Stream.ofNullable(counter.visit))
@@ -118,7 +117,7 @@ final class GuardedCounters implements AutoCloseable {
         out.println(answer(line));
       }
     } catch (IOException | InterruptedException gone) {
-      // Killed, as some are.
+      // The test kills some workers.
     }
   }
 
@@ -174,7 +173,7 @@ final class GuardedCounters implements AutoCloseable {
     listener.close();
   }
 
-  /** A worker's way to the counters. Confined to its thread. */
+  /** A worker's connection to the counters. Confined to its thread. */
   static final class Client {
     private final String worker;
     private final BufferedReader in;

@@ -50,7 +50,7 @@ final class HoldfastCalls implements MixStore {
     }
   }
 
-  /** By the contract of {@link HoldfastException}: one exception alone leaves it open. */
+  /** By the contract of {@link HoldfastException}, only one exception means an unknown outcome. */
   private static <T> T told(Step<T> step) throws ToldException, InterruptedException {
     try {
       return step.make();

@@ -22,7 +22,7 @@ final class InjectedFaults {
     this.random = random;
   }
 
-  /** Adds one to those that are there. */
+  /** Injects another fault. */
   void add(Fault fault) throws InterruptedException {
     try {
       present.push(fault.inject(cluster, random));
@@ -34,7 +34,7 @@ final class InjectedFaults {
     }
   }
 
-  /** Takes all of them away, the last one first, and leaves a cluster that runs. */
+  /** Heals all faults in reverse order, and leaves the cluster running. */
   void heal() throws InterruptedException {
     while (!present.isEmpty()) {
       try {
@@ -51,17 +51,17 @@ final class InjectedFaults {
     return kinds.isEmpty() && violations.isEmpty();
   }
 
-  /** Those that became what they were to be. */
+  /** Returns the faults that were injected. */
   List<Fault> kinds() {
     return kinds;
   }
 
-  /** Those that did not, and why. */
+  /** Returns the faults that could not be injected, with the reasons. */
   List<String> voids() {
     return voids;
   }
 
-  /** What a server did that it must not. */
+  /** Returns the servers' incorrect reactions. */
   List<String> violations() {
     return violations;
   }

@@ -4,7 +4,7 @@ import io.nats.client.JetStreamApiException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** Tries until it is done, since a leader may be due first; for a minute. Stateless. */
+/** Retries for up to a minute, because a leader may have to be elected first. Stateless. */
 final class Insist {
   private static final long NANOS = TimeUnit.SECONDS.toNanos(60);
 

@@ -34,13 +34,13 @@ final class JnatsCalls implements MixStore {
         connection, Insist.on("finding " + bucket, () -> bucket(connection, bucket)));
   }
 
-  /** A busy machine may take longer than one attempt has. */
+  /** On a busy machine, one attempt may time out. */
   static Connection connect(List<String> urls) throws IOException, InterruptedException {
     Options options =
         Options.builder()
             .servers(urls.toArray(String[]::new))
             .noRandomize()
-            // One that stays at its node shows how that one fares.
+            // A client that never fails over shows how its node behaves.
             .ignoreDiscoveredServers()
             .maxReconnects(-1)
             .reconnectWait(Duration.ofMillis(50))

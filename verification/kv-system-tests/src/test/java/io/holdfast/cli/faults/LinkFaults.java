@@ -4,7 +4,7 @@ import io.holdfast.cli.faults.Fault.Injected;
 import io.holdfast.testkit.internal.FaultProxy;
 import java.util.concurrent.TimeUnit;
 
-/** What is done to the ways between nodes. Stateless. */
+/** Faults of the links between nodes. Stateless. */
 final class LinkFaults {
   private LinkFaults() {}
 
@@ -21,7 +21,7 @@ final class LinkFaults {
   static Injected oneWay(FaultNet net, int node, boolean outwards) {
     for (int other = 1; other <= FaultCluster.NODES; other++) {
       if (other != node) {
-        // What leaves the node, or what comes to it, whoever has made the connection.
+        // Affects the node's outgoing or incoming traffic, whichever side opened the connection.
         (outwards ? net.link(node, other) : net.link(other, node)).hold();
         (outwards ? net.link(other, node) : net.link(node, other)).holdReplies();
       }

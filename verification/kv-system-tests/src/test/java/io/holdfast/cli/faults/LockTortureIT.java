@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LockTortureIT {
   private static final int PROCESSES = 8;
 
-  /** For what takes a second, on a machine that has some forty processes to run. */
+  /** The steps take a second, but the machine runs about forty processes. */
   private static final Duration LONG = Duration.ofSeconds(90);
 
   private static final List<Fault> OF_NODES = List.of(Fault.KILL_LEADER, Fault.PAUSE_LEADER);
@@ -112,7 +112,7 @@ class LockTortureIT {
         var injected = new InjectedFaults(cluster, random);
         Fault fault = OF_NODES.get(random.nextInt(OF_NODES.size()));
         injected.add(fault);
-        TimeUnit.MILLISECONDS.sleep(500 + random.nextInt(1500)); // the fault is there
+        TimeUnit.MILLISECONDS.sleep(500 + random.nextInt(1500)); // the fault is active
         injected.heal();
         assertEquals(List.of(), injected.violations());
         note(injected.kinds().toString());

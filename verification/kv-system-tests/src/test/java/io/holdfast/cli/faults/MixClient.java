@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client: makes one call after another and notes what it was told. Runs on a thread of its own;
- * what it noted is read after that has ended, but for the number of its writes.
+ * A client that makes one call after another on its own thread, and records the results. Until that
+ * thread ends, only the number of its writes may be read.
  */
 final class MixClient {
   private static final int HOT_KEYS = 8;

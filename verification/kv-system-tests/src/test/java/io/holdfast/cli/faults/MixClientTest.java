@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MixClientTest {
   private static final int DELETE = 76;
 
-  /** Only so is a watch held to account that is not told of it. */
+  /** Otherwise a watch that misses it would not be detected. */
   @Test
   void shouldRecordTheRevisionOfADelete() {
     long seed =

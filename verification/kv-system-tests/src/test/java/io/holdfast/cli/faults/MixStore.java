@@ -8,7 +8,7 @@ interface MixStore {
   /** What was found: a value at a revision. */
   record Found(String value, long revision) {}
 
-  /** A call did not end well, and this is what its caller knows of it. */
+  /** A failed call, with what its caller knows about the outcome. */
   final class ToldException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -26,14 +26,14 @@ interface MixStore {
 
   @Nullable Found get(String key) throws ToldException, InterruptedException;
 
-  /** The new revision, as from the next two. */
+  /** Returns the new revision, as do the next two methods. */
   long put(String key, String value) throws ToldException, InterruptedException;
 
   long create(String key, String value) throws ToldException, InterruptedException;
 
   long update(String key, String value, long expected) throws ToldException, InterruptedException;
 
-  /** The revision of the marker; 0 where the client library does not tell it. */
+  /** Returns the marker's revision, or 0 if the client library does not report it. */
   long delete(String key) throws ToldException, InterruptedException;
 
   void close() throws InterruptedException;

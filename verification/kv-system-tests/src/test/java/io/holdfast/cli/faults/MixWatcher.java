@@ -29,7 +29,7 @@ final class MixWatcher implements KeyValueWatcher {
     try {
       kv.watchAll(this, KeyValueWatchOption.INCLUDE_HISTORY);
     } catch (JetStreamApiException | IOException e) {
-      connection.close(); // whatever it may be told of yet
+      connection.close(); // ends a watch that may still start
       throw new IOException(name + " could not begin: " + e.getMessage(), e);
     }
   }
@@ -51,7 +51,7 @@ final class MixWatcher implements KeyValueWatcher {
   @Override
   public void endOfData() {}
 
-  /** Whether it is told of everything up to {@code revision} in good time. */
+  /** Returns whether it receives everything up to {@code revision} in time. */
   synchronized boolean awaitRevision(long revision) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (last() < revision) {

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What is done to nodes as a whole: they end, stand still, live at another time. Stateless. */
+/** Faults of whole nodes: stops, pauses and shifted clocks. Stateless. */
 final class ProcessFaults {
   private static final Path FAKE_CLOCK =
       Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");

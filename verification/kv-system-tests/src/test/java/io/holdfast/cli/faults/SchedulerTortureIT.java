@@ -41,7 +41,7 @@ class SchedulerTortureIT {
   private final long seed = Long.getLong("holdfast.torture.seed", System.nanoTime());
   private final Random random = new Random(seed);
 
-  /** What the store has said of each job's runs, by their numbers. */
+  /** The stored runs of each job, by run number. */
   private final NavigableMap<Long, Run> once = new TreeMap<>();
 
   private final NavigableMap<Long, Run> again = new TreeMap<>();

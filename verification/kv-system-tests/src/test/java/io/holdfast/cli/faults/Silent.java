@@ -4,7 +4,7 @@ import io.nats.client.Connection;
 import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
 
-/** Lost connections are what the mix is about: nobody needs to be told of each. */
+/** Suppresses reports of lost connections, which the mix causes on purpose. */
 final class Silent implements ErrorListener {
   @Override
   public void errorOccurred(Connection connection, String error) {}

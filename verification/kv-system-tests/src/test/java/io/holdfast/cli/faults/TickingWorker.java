@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 
 /** A process of a fleet that has two jobs, due each second, until it is killed. */
 final class TickingWorker {
-  /** Run at most once; it says so at its beginning. */
+  /** Runs at most once, and logs when it starts. */
   static final String ONCE = "once";
 
-  /** Run at least once; it says so at its end, which faults may keep it from. */
+  /** Runs at least once, and logs when it ends, which a fault may prevent. */
   static final String AGAIN = "again";
 
   static final Duration PERIOD = Duration.ofSeconds(1);
@@ -30,7 +30,7 @@ final class TickingWorker {
 
   private TickingWorker() {}
 
-  /** What a job said: of which of its runs, and for which second that was. */
+  /** A job's log line, with its run and the second for which it was due. */
   record Said(String job, long number, Instant scheduled) {
     /** Reads a line of a process's log; empty for what others have written there. */
     static Optional<Said> parse(String line) {

@@ -49,12 +49,12 @@ final class WorkerFleet implements AutoCloseable {
         .start();
   }
 
-  /** What the process of this name has said, and those that it has replaced. */
+  /** Returns the log of the process with this name, which includes its predecessors' output. */
   Path log(String name) {
     return directory.resolve(name + ".log");
   }
 
-  /** SIGKILL, and another one in its place. */
+  /** Kills a process with SIGKILL, and starts a replacement. */
   void replace(int which) throws IOException, InterruptedException {
     kill(processes.get(which));
     processes.set(which, start(which));

@@ -1,4 +1,4 @@
-/** Clusters of real servers under faults, real clients on them, and what both may never show. */
+/** Runs real clusters and clients under faults, and checks their guarantees. */
 @NullMarked
 package io.holdfast.cli.faults;
 

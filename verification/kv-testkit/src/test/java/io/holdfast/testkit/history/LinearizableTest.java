@@ -37,7 +37,7 @@ class LinearizableTest {
           () -> "seed " + shown + ": " + history);
     }
     int bad = wrong;
-    // Both kinds are there in numbers, or little was compared.
+    // Both kinds must be frequent, or the comparison proves little.
     assertTrue(bad > HISTORIES / 10 && bad < HISTORIES * 9 / 10, () -> bad + " have no order");
   }
 
@@ -77,7 +77,10 @@ class LinearizableTest {
     return dice < 9 ? Outcome.UNKNOWN : Outcome.FAIL;
   }
 
-  /** By the definition alone: any call may come next before which none that is left has ended. */
+  /**
+   * Applies the definition directly: a call may come next if no remaining call ended before it
+   * began.
+   */
   private static boolean isPossible(List<Op> history, boolean[] gone, @Nullable String value) {
     boolean allTold = true;
     for (int i = 0; i < gone.length; i++) {
@@ -110,7 +113,7 @@ class LinearizableTest {
     return false;
   }
 
-  /** Whether a call that is left and was told to its caller ended before this one began. */
+  /** Returns whether a remaining call with a known outcome ended before this one began. */
   private static boolean isOverdue(List<Op> history, boolean[] gone, Op op) {
     for (int i = 0; i < gone.length; i++) {
       Op other = history.get(i);

@@ -149,8 +149,7 @@ class SimulatedWorldTest {
     world.time().advance(Duration.ofMillis(60_900));
     assertTrue(await(bucket.getAsync("k")).isPresent());
 
-    // A new leader goes on from the last entry, so up to one time to live more for each change
-    // (G26).
+    // A new leader continues from the last entry, so each change may add up to one TTL (G26).
     world.time().advance(Duration.ofMillis(1300));
     assertTrue(await(bucket.getAsync("k")).isEmpty());
   }

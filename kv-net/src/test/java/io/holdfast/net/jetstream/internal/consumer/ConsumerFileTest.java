@@ -96,13 +96,13 @@ class ConsumerFileTest {
     int before = (int) Files.size(path);
     file.append(List.of(consumer("one", 2).progressRecord()));
     byte[] whole = Files.readAllBytes(path);
-    // The last byte ends the line, which is whole without.
+    // The last byte is the line break, and the line is complete without it.
     for (int length = before; length < whole.length - 1; length++) {
       Files.write(path, Arrays.copyOf(whole, length));
 
       assertEquals(List.of(consumer("one", 1)), read(), "cut at " + length);
     }
-    // What is appended behind a cut is not lost to it.
+    // Lines that are appended after a truncated one are not lost.
     new ConsumerFile(path).append(List.of(consumer("one", 3).progressRecord()));
     assertEquals(List.of(consumer("one", 3)), read());
   }

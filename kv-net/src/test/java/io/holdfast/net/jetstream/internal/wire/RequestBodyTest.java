@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestBodyTest {
-  /** The official Rust client sends {@code null} where there is nothing to ask. */
+  /** The official Rust client sends {@code null} for a request without parameters. */
   @ParameterizedTest
   @ValueSource(strings = {"", "{}", "null"})
   @Tag("W41")

@@ -144,7 +144,7 @@ class PlainWritesTest {
     assertInstanceOf(WrongRevisionException.class, failureOf(update));
   }
 
-  /** Then a cluster serves the bucket's keys nowhere, as if it had been deleted. */
+  /** No node then serves the bucket's keys, as if it had been deleted. */
   @Test
   void shouldRetryAWriteWhileTheBucketHasNoLeader() {
     var update = updateThatNobodyServes();
@@ -211,7 +211,7 @@ class PlainWritesTest {
     return assertThrows(CompletionException.class, outcome::join).getCause();
   }
 
-  /** The second request that is sent asks whether there is the bucket. */
+  /** The second request checks whether the bucket exists. */
   private CompletableFuture<Long> updateThatNobodyServes() {
     var update = update();
     link.answerUnserved(0);

@@ -303,7 +303,7 @@ class RequesterTest {
     assertTrue(failure.toString().contains("no leader"), failure::toString);
   }
 
-  /** As while the only server that has them is started again. */
+  /** As during a restart of the only server that has them. */
   @Test
   void shouldRetryWhileTheStreamApiHasNoResponders() {
     var question = new Transport.Outgoing("$JS.API.STREAM.INFO.KV_B", Bytes.EMPTY);

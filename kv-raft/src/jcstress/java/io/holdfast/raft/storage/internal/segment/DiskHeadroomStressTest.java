@@ -34,7 +34,7 @@ public class DiskHeadroomStressTest {
           LogOptions.in(StorageScope.standalone().over(disk)).segmentBytes(SEGMENT),
           List.of(new Segment(FOLDER, new NoFile(), new SegmentHeader(0, 1, SEGMENT, 1, 1))));
 
-  /** A disk that tells of itself what a test wants. */
+  /** A disk whose reported space the test sets. */
   static final class TellingDisk extends ForwardingDisk {
     private volatile long usable;
 
@@ -55,7 +55,7 @@ public class DiskHeadroomStressTest {
 
   @Actor
   public void keeper() {
-    room.taken(false, 0); // judges as a look does, without the cost of an exception
+    room.taken(false, 0); // decides like a poll, without the cost of an exception
   }
 
   @Actor

@@ -115,7 +115,7 @@ class JRaftLogStorageTest {
     }
   }
 
-  /** The engine's own call to cut comes behind the append that waits, on the same thread. */
+  /** The engine's own truncation is queued behind the waiting append, on the same thread. */
   @Test
   @Tag("G15")
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -188,7 +188,7 @@ class JRaftLogStorageTest {
     assertEquals(VoteFile.Vote.NONE, file.read());
   }
 
-  /** Takes a full disk as it comes. */
+  /** Tolerates a full disk. */
   private static final class Waits extends Unused {
     private final List<String> told = new ArrayList<>();
     private Runnable onFull = () -> {};
@@ -231,7 +231,7 @@ class JRaftLogStorageTest {
     return entry;
   }
 
-  /** Fails the test when the log speaks to its node, since nothing here goes wrong. */
+  /** Fails the test if the log reports anything to its node, because no fault is expected. */
   private static class Unused extends QuietReplica {
     @Override
     public void apply(long index, long term, ByteBuffer entry, @Nullable Proposal own) {

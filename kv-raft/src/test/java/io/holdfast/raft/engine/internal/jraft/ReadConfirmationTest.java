@@ -105,7 +105,7 @@ class ReadConfirmationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void shouldFailTheReadOfALeaderThatReachesNobody(int voters) throws Exception {
+  void shouldFailAReadOnAnIsolatedLeader(int voters) throws Exception {
     lead(voters);
     peers.reachable = false;
 

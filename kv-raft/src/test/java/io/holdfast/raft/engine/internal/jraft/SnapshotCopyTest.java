@@ -283,7 +283,7 @@ class SnapshotCopyTest {
     }
   }
 
-  /** The engine waits for a copy that it has cancelled, under way as it may be. */
+  /** The engine waits for a cancelled copy, even one that is in progress. */
   @Test
   void shouldCancelImmediatelyWhenTheLeaderDoesNotRespond() throws Exception {
     var silent = new CompletableFuture<Void>();
@@ -307,7 +307,7 @@ class SnapshotCopyTest {
     keepsItsOwn();
   }
 
-  /** Otherwise the engine takes it for one that is under way, and begins no other. */
+  /** Otherwise the engine considers it still in progress, and starts no other. */
   @Test
   void shouldFailAtOnceWhenNoThreadIsAvailable() throws Exception {
     var copy =

@@ -19,7 +19,7 @@ class DiskHeadroomTest {
   private final TellingDisk disk = new TellingDisk();
   private DiskHeadroom room;
 
-  /** A disk that tells of itself what the test wants. */
+  /** A disk whose reported space the test sets. */
   private static final class TellingDisk extends ForwardingDisk {
     private long usable;
 
@@ -83,7 +83,7 @@ class DiskHeadroomTest {
     assertTrue(room.exists());
   }
 
-  /** A truncation meets a fill that the disk refuses: what it freed came too late for the fill. */
+  /** A truncation frees space too late for a concurrent preallocation, which fails. */
   @Test
   void shouldIgnoreANoSpaceErrorFromBeforeSpaceWasFreed() {
     room.taken(false, SEGMENT);
@@ -96,7 +96,7 @@ class DiskHeadroomTest {
     assertTrue(room.exists());
   }
 
-  /** What a fill under way has taken already is part of what it is for. */
+  /** The space that a running preallocation has already taken counts towards its total. */
   @Test
   void shouldNotReportAFullDiskWhenASegmentIsDeletedDuringPreallocation() {
     room.taken(false, SEGMENT);

@@ -73,7 +73,7 @@ class CursorFeedTest {
     feed.suspend();
     put("b", "c");
 
-    // What was overwritten before it was read comes as what it is now, once.
+    // A key that was overwritten before it was read is delivered once, with its current value.
     assertEquals(3, feed.pending());
     assertEquals("a3 b4 /1", read(feed, 2));
     assertEquals("c5 /0", read(feed, 9));

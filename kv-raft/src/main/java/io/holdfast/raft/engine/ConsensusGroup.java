@@ -2,8 +2,8 @@ package io.holdfast.raft.engine;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.engine.internal.jraft.SoleVoter;
-import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.link.PeerLink;
+import io.holdfast.raft.link.internal.JRaftProtobuf;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -7,7 +7,7 @@ import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.internal.LogEntryCodec;
 import io.holdfast.raft.engine.internal.PeerIds;
-import io.holdfast.raft.internal.jraft.JRaftProtobuf;
+import io.holdfast.raft.link.internal.JRaftProtobuf;
 import io.holdfast.raft.storage.DirectoryReader;
 import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.SnapshotFolder;

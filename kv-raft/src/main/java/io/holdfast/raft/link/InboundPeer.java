@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Offer;
-import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.internal.Introduction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,7 +2,7 @@ package io.holdfast.raft.link;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
-import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.internal.Introduction;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.holdfast.raft.internal.jraft.JRaftProtobuf;
+import io.holdfast.raft.link.internal.JRaftProtobuf;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.holdfast.raft.link;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.time.Offer;
-import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.internal.Introduction;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;

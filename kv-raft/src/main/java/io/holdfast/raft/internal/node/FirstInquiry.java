@@ -1,8 +1,8 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.raft.internal.peer.Introduction;
 import io.holdfast.raft.link.NettyLink;
+import io.holdfast.raft.link.internal.Introduction;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

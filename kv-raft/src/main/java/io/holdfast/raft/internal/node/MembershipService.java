@@ -10,7 +10,7 @@ import io.holdfast.raft.cluster.Cluster;
 import io.holdfast.raft.cluster.ClusterLog;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.internal.Introduction;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.PeersFile;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.internal.peer.Introduction;
+import io.holdfast.raft.link.internal.Introduction;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;

@@ -1,4 +1,4 @@
-/** Shared parts of peer links. */
+/** Shared parts of peer links, and the set-up of JRaft's messages. */
 @NullMarked
 package io.holdfast.raft.link.internal;
 

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.jraft;
+package io.holdfast.raft.link.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.jraft;
+package io.holdfast.raft.link.internal;
 
 /** Configures the buffers in which JRaft builds its append requests. */
 public final class JRaftBuffers {

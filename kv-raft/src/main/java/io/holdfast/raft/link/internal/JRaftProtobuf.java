@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.jraft;
+package io.holdfast.raft.link.internal;
 
 import com.alipay.sofa.jraft.entity.RaftOutter;
 import io.holdfast.kv.InvalidArgumentException;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.peer;
+package io.holdfast.raft.link.internal;
 
 import org.jspecify.annotations.Nullable;
 

@@ -19,7 +19,7 @@ import io.holdfast.raft.internal.disk.PinnedDisk;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.disk.WaitingDisk;
 import io.holdfast.raft.internal.node.LogContext;
-import io.holdfast.raft.internal.node.PeerLinks;
+import io.holdfast.raft.internal.startup.PeerLinks;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.internal.JRaftProtobuf;
 import io.holdfast.raft.storage.Fsync;

@@ -38,12 +38,12 @@ public final class ClusterComparison {
   }
 
   /** Returns the cluster ID in a hello, which may be malformed, or an empty string. */
-  static String idIn(String told) {
+  public static String idIn(String told) {
     return told.matches("begun [\\w-]+") ? Birth.idIn(told) : "";
   }
 
   /** Returns the reason to reject a hello, if both clusters have an ID and these differ. */
-  @Nullable String compare(String own, String told) {
+  public @Nullable String compare(String own, String told) {
     String ours = idIn(own);
     String theirs = idIn(told);
     if (ours.isEmpty() || theirs.isEmpty() || ours.equals(theirs)) {
@@ -55,19 +55,19 @@ public final class ClusterComparison {
         .formatted(theirs, ours);
   }
 
-  String details() {
+  public String details() {
     PeerView own = view();
     return own == null ? "" : own.text();
   }
 
-  void inquired(String inquiry) {
+  public void inquired(String inquiry) {
     PeerView theirs = PeerView.inInquiry(inquiry);
     if (theirs != null) {
       met(theirs);
     }
   }
 
-  void rejectedBy(String details) {
+  public void rejectedBy(String details) {
     PeerView theirs = PeerView.parse(details);
     if (theirs == null) {
       others.rejectedByUnknown();

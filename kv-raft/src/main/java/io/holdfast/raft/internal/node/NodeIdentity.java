@@ -52,7 +52,7 @@ public record NodeIdentity(
     return new Identity(clusterId, NODE + 1, 0);
   }
 
-  static Identity joining(JoinToken token) {
+  public static Identity joining(JoinToken token) {
     Member self = token.self().member();
     return new Identity(token.cluster(), NODE + self.number(), self.incarnation());
   }

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader's number, or 0 if the node knows none
  * @param voters the voters' numbers
  */
-record PeerView(String cluster, ClusterNode node, int leader, Set<Integer> voters, Roster roster) {
+public record PeerView(
+    String cluster, ClusterNode node, int leader, Set<Integer> voters, Roster roster) {
   /** Returns null, which means unknown, for an empty or malformed text. */
-  static @Nullable PeerView parse(String text) {
+  public static @Nullable PeerView parse(String text) {
     String[] parts = text.split("\n", 2);
     String[] head = parts[0].split(" ", -1);
     if (parts.length < 2 || head.length < 4) {
@@ -42,7 +43,7 @@ record PeerView(String cluster, ClusterNode node, int leader, Set<Integer> voter
   }
 
   /** Returns the sender's view, if an inquiry has one. */
-  static @Nullable PeerView inInquiry(String inquiry) {
+  public static @Nullable PeerView inInquiry(String inquiry) {
     return inquiry.startsWith(Introduction.QUESTION)
         ? parse(inquiry.substring(Introduction.QUESTION.length()))
         : null;
@@ -54,7 +55,7 @@ record PeerView(String cluster, ClusterNode node, int leader, Set<Integer> voter
     return cluster + " " + node.name() + " " + leader + " " + numbers + "\n" + roster.text();
   }
 
-  boolean lists(String name) {
+  public boolean lists(String name) {
     return roster.named(name).isPresent();
   }
 
@@ -66,7 +67,7 @@ record PeerView(String cluster, ClusterNode node, int leader, Set<Integer> voter
   }
 
   /** Describes the node for messages. */
-  String describe() {
+  public String describe() {
     return "node %s at %s of cluster %s".formatted(node.name(), node.address(), cluster);
   }
 }

@@ -60,7 +60,7 @@ public final class RestoredCluster {
   }
 
   /** Returns whether this is the directory that a restore or recovery has written. */
-  static boolean isOrigin(DataDirectory.Identity identity) {
+  public static boolean isOrigin(DataDirectory.Identity identity) {
     String id = identity.clusterId();
     return identity.equals(NodeIdentity.firstOf(id))
         && (id.startsWith(RESTORED) || id.startsWith(RECOVERED));

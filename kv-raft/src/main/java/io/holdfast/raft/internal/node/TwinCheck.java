@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only a node changes its own address, so a change that an up-to-date node sees proves a twin.
  * An earlier change may be this node's own abandoned move, so the other address must confirm it.
  */
-final class TwinCheck {
+public final class TwinCheck {
   /** What the check needs from its node. No method blocks. */
   interface Node {
     Roster roster();
@@ -65,7 +65,7 @@ final class TwinCheck {
   }
 
   /** Returns the entry for the same incarnation of {@code self} at another address, or null. */
-  static @Nullable ClusterNode listedElsewhere(ClusterNode self, Roster roster) {
+  public static @Nullable ClusterNode listedElsewhere(ClusterNode self, Roster roster) {
     return roster
         .node(self.member().number())
         .filter(listed -> listed.member().equals(self.member()))

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.internal.DaemonThreads;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.link.NettyLink;

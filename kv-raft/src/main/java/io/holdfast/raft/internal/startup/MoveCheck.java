@@ -1,8 +1,9 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.node.TwinCheck;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.internal.Introduction;
 import io.holdfast.raft.storage.DataDirectory;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.ClusterOptions;
@@ -9,6 +9,7 @@ import io.holdfast.raft.cluster.JoinToken;
 import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.cluster.Roster;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NettyLink;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,10 +1,12 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.internal.node.ClusterComparison;
+import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.internal.Introduction;

@@ -1,10 +1,12 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Roster;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.node.ClusterComparison;
+import io.holdfast.raft.internal.node.PeerView;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkTls;
 import io.holdfast.raft.link.NettyLink;

@@ -1,4 +1,4 @@
-package io.holdfast.raft.internal.node;
+package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.raft.ClusterOptions;

@@ -10,6 +10,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyHaveDependenciesWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -203,6 +204,56 @@ class ArchitectureTest {
     }
     rule.because("a layer must be understandable without the layers above it").check(classes);
   }
+
+  /** The layers of {@code docs/contributing/architecture.md}. Each includes its own internals. */
+  @ArchTest
+  static final ArchRule raftLayersDependDownwards =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("API")
+          .definedBy("io.holdfast.raft")
+          .layer("internal")
+          .definedBy("io.holdfast.raft.internal..")
+          .layer("write")
+          .definedBy("io.holdfast.raft.write..")
+          .layer("cluster")
+          .definedBy("io.holdfast.raft.cluster..")
+          .layer("engine")
+          .definedBy("io.holdfast.raft.engine..")
+          .layer("storage")
+          .definedBy("io.holdfast.raft.storage..")
+          .layer("link")
+          .definedBy("io.holdfast.raft.link..")
+          .whereLayer("write")
+          .mayOnlyAccessLayers("engine", "storage", "link")
+          .whereLayer("cluster")
+          .mayOnlyAccessLayers("engine", "storage", "link")
+          .whereLayer("engine")
+          .mayOnlyAccessLayers("storage", "link")
+          .whereLayer("storage")
+          .mayNotAccessAnyLayer()
+          .whereLayer("link")
+          .mayNotAccessAnyLayer();
+
+  @ArchTest
+  static final ArchRule raftInternalsDoNotUseTheirCallers =
+      noClasses()
+          .that()
+          .resideInAPackage("io.holdfast.raft.internal..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching("io.holdfast.raft.(DurableStore|DurableNode|Recovery)")
+          .because("they need only the options, listeners and reports of the API");
+
+  @ArchTest
+  static final ArchRule onlyTheRaftApiUsesStartup =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.holdfast.raft", "io.holdfast.raft.internal.startup")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.holdfast.raft.internal.startup")
+          .because("a running node must be understandable without its start-up");
 
   @ArchTest
   static final ArchRule modulesUseOnlyListedInternals =

@@ -33,7 +33,8 @@ class ClientStartupIT {
 
   @BeforeEach
   void install() throws IOException {
-    for (String script : List.of("bin/holdfast", "libexec/launcher.bash")) {
+    for (String script :
+        List.of("bin/holdfast", "libexec/launcher.bash", "libexec/installation.bash")) {
       Files.createDirectories(home.resolve(script).getParent());
       Files.copy(CLI.resolve("src/dist").resolve(script), home.resolve(script));
     }

@@ -109,6 +109,8 @@
     <test.forks>1</test.forks>
     <!-- Test JVMs are too short-lived to gain from C2 and G1, which compete with the tests for processors. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
+    <!-- Netty encrypts each TLS key in memory, and the default 10,000 rounds are slow without C2. -->
+    <test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.keys>
 
     <!-- kv-system-tests runs the jcstress tests of all modules. With jcstress.skip=false each module runs its own. -->
     <jcstress.all.skip>${skipTests}</jcstress.all.skip>
@@ -504,7 +506,7 @@
             <!-- Separate JVMs, not threads: some tests replace System.out or inspect the heap. -->
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <argLine>@{argLine} -Xmx768m ${test.jit}</argLine>
+            <argLine>@{argLine} -Xmx768m ${test.jit} ${test.keys}</argLine>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <holdfast.soak>${holdfast.soak}</holdfast.soak>
@@ -521,7 +523,7 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <argLine>@{argLine} -Xmx768m ${test.jit}</argLine>
+            <argLine>@{argLine} -Xmx768m ${test.jit} ${test.keys}</argLine>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <holdfast.soak>${holdfast.soak}</holdfast.soak>

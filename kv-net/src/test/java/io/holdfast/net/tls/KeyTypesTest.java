@@ -171,6 +171,9 @@ class KeyTypesTest {
               List.of(
                   Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                   "-J-XX:TieredStopAtLevel=1"));
+      for (String use : List.of("keyPbe", "certPbe", "mac")) {
+        command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
+      }
       command.addAll(List.of("-genkeypair", "-alias", "key", "-dname", "CN=" + type));
       command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
       command.addAll(

@@ -1,10 +1,9 @@
-"""Runs a Maven command on PostgreSQL and on MariaDB at once, with each database's URLs as properties.
+"""Runs a Maven command on several databases at once, with each database's URLs as properties.
 
-If MYSQLD is set, it also runs the command on that MySQL Server.
+Usage: databases.py NAME[,NAME...] COMMAND...   The name "mysql" needs the server's path in MYSQLD.
 """
 
 import contextlib
-import os
 import subprocess
 import sys
 
@@ -15,13 +14,12 @@ from mysql import MySql
 from ports import reserve_port
 from postgres import Postgres
 
-databases = [("postgresql", Postgres, "orders", "postgres"), ("mariadb", MariaDb, "root", "test")]
-if os.environ.get("MYSQLD"):
-    databases.append(("mysql", MySql, "root", "test"))
+databases = {"postgresql": (Postgres, "orders", "postgres"), "mariadb": (MariaDb, "root", "test"), "mysql": (MySql, "root", "test")}
 
 with contextlib.ExitStack() as cleanup:
     runs = {}
-    for name, server, user, database in databases:
+    for name in sys.argv[1].split(","):
+        server, user, database = databases[name]
         port = reserve_port(cleanup)
         server(cleanup, port)
         properties = [
@@ -30,7 +28,7 @@ with contextlib.ExitStack() as cleanup:
             f"-Dsurefire.reportNameSuffix={name}",
             f"-DtempDir=surefire-{name}",
         ]
-        runs[name] = subprocess.Popen([*sys.argv[1:], *properties])
+        runs[name] = subprocess.Popen([*sys.argv[2:], *properties])
         cleanup.callback(runs[name].terminate)
     failed = [name for name, run in runs.items() if run.wait()]
     for name in runs:

@@ -50,9 +50,6 @@ class LostUpdateTest {
   /** H2 runs a sample. The step is coprime to the size of every dimension. */
   private static final int STEP = Bank.H2 ? 7 : 1;
 
-  /** With {@code -Dholdfast.half=0} and {@code 1}, two runs divide the cells between them. */
-  private static final Integer HALF = Integer.getInteger("holdfast.half");
-
   private static final String ONLY = System.getProperty("holdfast.cells", ".*");
 
   @TestFactory
@@ -64,9 +61,7 @@ class LostUpdateTest {
     List<Cell> cells = cells();
     for (int i = 0; i < cells.size(); i += STEP) {
       Cell cell = cells.get(i);
-      // Unlike i % 2, the parity of the bits does not follow any one dimension.
-      boolean selected = HALF == null || Integer.bitCount(i) % 2 == HALF;
-      if (selected && cell.isPossible() && cell.isSupported() && cell.name().matches(ONLY)) {
+      if (cell.isPossible() && cell.isSupported() && cell.name().matches(ONLY)) {
         var threads = cell.entry() == Entry.LEADER ? leader : locks;
         var result = threads.submit(() -> run(cell));
         tests.add(DynamicTest.dynamicTest(cell.name(), result::get));

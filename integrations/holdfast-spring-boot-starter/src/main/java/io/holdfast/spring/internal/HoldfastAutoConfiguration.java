@@ -1,10 +1,13 @@
 package io.holdfast.spring.internal;
 
+import static org.springframework.context.support.AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
+
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
@@ -14,7 +17,6 @@ import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
 import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.method.MethodConfiguration;
-import io.holdfast.spring.internal.store.ApplicationMeters;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
@@ -26,6 +28,7 @@ import io.holdfast.spring.internal.task.TaskObservations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -44,7 +47,6 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
-  ApplicationMeters.class,
   StoreConfiguration.class,
   MethodConfiguration.class,
   HealthConfiguration.class,
@@ -65,8 +67,9 @@ public class HoldfastAutoConfiguration {
   @Bean
   Defaults holdfastDefaults(
       HoldfastProperties properties,
-      ApplicationMeters meters,
-      ObjectProvider<ObservationRegistry> observations) {
+      ObjectProvider<MeterRegistry> meters,
+      ObjectProvider<ObservationRegistry> observations,
+      ConfigurableBeanFactory beans) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
     // Looked up on first use, because its handlers may depend on a recipe.
     var registry =
@@ -76,7 +79,15 @@ public class HoldfastAutoConfiguration {
             .owner(properties.ownerOrDefault())
             .leaseTtl(properties.leaseTtl())
             .taskWrapper(new TaskObservations(registry));
-    MeterRegistry metered = meters.registry().orElse(null);
+    MeterRegistry metered = meters.getIfUnique();
+    // Spring adds this bean directly after it has registered all post-processors.
+    if (metered != null && !beans.containsSingleton(APPLICATION_EVENT_MULTICASTER_BEAN_NAME)) {
+      Log.of(HoldfastAutoConfiguration.class)
+          .warn(
+              "The meter registry may lack the JVM's meters and the application's filters, because an advisor or a"
+                  + " post-processor uses Holdfast during its creation. Inject Holdfast's beans there with @Lazy,"
+                  + " and call annotated methods on ApplicationReadyEvent");
+    }
     return new Defaults(scheduler, metered == null ? options : options.meters(metered));
   }
 

@@ -218,8 +218,12 @@ class BeanLifecycleTest {
   }
 
   @Test
-  void shouldFenceACallDuringTheCreationOfAnAdvisor() {
-    try (var context = Applications.start(SeedingRealm.class, Applications.MEMORY, "async=true")) {
+  void shouldWarnOfAFencedCallBeforeSpringHasTransactions() {
+    try (var log = new CapturedLog();
+        var context = Applications.start(SeedingRealm.class, Applications.MEMORY, "async=true")) {
+      assertEquals(1, log.count("addAdministrator()", "without its transaction and fence"));
+
+      context.getBean(Users.class).addAdministrator();
       assertEquals(List.of("users"), Database.fences(context));
     }
   }
@@ -245,20 +249,6 @@ class BeanLifecycleTest {
   }
 
   static class Metered extends Early {
-    /** Configures the registry, as Spring Boot does. */
-    @Bean
-    static BeanPostProcessor binder() {
-      return new BeanPostProcessor() {
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String name) {
-          if (bean instanceof SimpleMeterRegistry meters) {
-            meters.counter("bound").increment();
-          }
-          return bean;
-        }
-      };
-    }
-
     @Bean
     SimpleMeterRegistry meters() {
       return new SimpleMeterRegistry();
@@ -266,10 +256,14 @@ class BeanLifecycleTest {
   }
 
   @Test
-  void shouldNotCreateTheMeterRegistryForAnEarlyCall() {
-    try (var context = Applications.start(Metered.class, Applications.MEMORY)) {
-      String meters = context.getBean(SimpleMeterRegistry.class).getMetersAsString();
-      assertTrue(meters.contains("bound(") && meters.contains("holdfast."), meters);
+  void shouldWarnOnlyIfTheMeterRegistryIsCreatedEarly() {
+    try (var log = new CapturedLog()) {
+      Applications.start(Early.class, Applications.MEMORY).close();
+      Applications.start(SimpleMeterRegistry.class, Applications.MEMORY).close();
+      assertEquals(0, log.count("JVM's meters"));
+
+      Applications.start(Metered.class, Applications.MEMORY).close();
+      assertEquals(1, log.count("JVM's meters", "ApplicationReadyEvent"));
     }
   }
 

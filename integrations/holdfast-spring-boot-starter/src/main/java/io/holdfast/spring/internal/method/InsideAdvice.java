@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.method;
 
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.Partitioned;
@@ -19,6 +20,8 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class InsideAdvice implements MethodInterceptor {
   static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(DistributedLock.class, LeaderOnly.class, Partitioned.class);
+
+  private static final Log log = Log.of(InsideAdvice.class);
+
+  private final Set<Method> unfenced = ConcurrentHashMap.newKeySet();
 
   static Method methodOf(MethodInvocation invocation) {
     return AopUtils.getMostSpecificMethod(
@@ -88,7 +95,11 @@ final class InsideAdvice implements MethodInterceptor {
     databases.forEach(transaction -> transaction.keepAll(CurrentCall.get()));
     for (Call call : calls) {
       call.grant().check();
-      if (!mono) {
+      if (Libraries.TRANSACTIONS
+          && databases.isEmpty()
+          && MissedTransactions.isTooEarly(invocation)) {
+        warnOfMissingFence(method);
+      } else if (!mono) {
         enterTransaction(call, databases);
       } else if (call.fenced && !TransactionAdvice.covers(invocation)) {
         throw new IllegalStateException(
@@ -99,6 +110,15 @@ final class InsideAdvice implements MethodInterceptor {
     }
     Object result = Libraries.HIBERNATE ? OldEntities.proceed(invocation) : invocation.proceed();
     return mono && Libraries.TRANSACTIONS ? MonoCall.keepingGrants(result) : result;
+  }
+
+  private void warnOfMissingFence(Method method) {
+    if (unfenced.add(method)) {
+      log.warn(
+          "{} runs under its lock, but without its transaction and fence, because Spring is still creating its advisors."
+              + " Call it on ApplicationReadyEvent",
+          method);
+    }
   }
 
   private static void enterTransaction(Call call, List<GuardedTransaction> databases) {

@@ -3,21 +3,17 @@ package io.holdfast.spring.internal.method;
 import static org.springframework.transaction.config.TransactionManagementConfigUtils.TRANSACTION_ADVISOR_BEAN_NAME;
 
 import java.lang.reflect.Method;
-import java.util.Objects;
 import java.util.stream.Stream;
-import org.aopalliance.aop.Advice;
-import org.jspecify.annotations.Nullable;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
@@ -26,54 +22,42 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * still creating its transaction advisor. The bean's other methods stay as they are.
  */
 final class MissedTransactions extends StaticMethodMatcherPointcut {
+  private static final String TOO_EARLY = MissedTransactions.class.getName();
+  private static final MethodInterceptor MARK =
+      call -> {
+        ((ProxyMethodInvocation) call).setUserAttribute(TOO_EARLY, true);
+        return call.proceed();
+      };
+
   private MissedTransactions() {}
 
-  /** Serves the calls that come before Spring has finished its own interceptor. */
-  @SuppressWarnings("serial")
-  private static final class Provisional extends TransactionInterceptor {
-    Provisional(BeanFactory beans) {
-      setBeanFactory(beans);
-      setTransactionAttributeSource(new AnnotationTransactionAttributeSource(false));
-    }
-
-    @Override
-    public @Nullable TransactionManager getTransactionManager() {
-      var configurer =
-          Objects.requireNonNull(getBeanFactory())
-              .getBeanProvider(TransactionManagementConfigurer.class)
-              .getIfUnique();
-      return configurer == null ? null : configurer.annotationDrivenTransactionManager();
+  /**
+   * Marks the calls that come before {@link #addTo}. A transaction for them would create the
+   * manager now, and the beans that it needs would miss the advisor too.
+   */
+  static void markCalls(Advised proxy, ConfigurableBeanFactory beans) {
+    if (beans.isCurrentlyInCreation(TRANSACTION_ADVISOR_BEAN_NAME)
+        && lacksInterceptor(proxy)
+        && proxy.indexOf(MARK) < 0) {
+      proxy.addAdvisor(new DefaultPointcutAdvisor(new MissedTransactions(), MARK));
     }
   }
 
-  static void addProvisionally(Advised proxy, ConfigurableBeanFactory beans) {
-    if (beans.isCurrentlyInCreation(TRANSACTION_ADVISOR_BEAN_NAME) && lacksInterceptor(proxy)) {
-      proxy.addAdvisor(forFencedMethods(new Provisional(beans)));
-    }
+  static boolean isTooEarly(MethodInvocation call) {
+    return ((ProxyMethodInvocation) call).getUserAttribute(TOO_EARLY) != null;
   }
 
-  /** Adds Spring's interceptor, in place of a provisional one. */
   static void addTo(Advised proxy, ListableBeanFactory beans) {
-    if (!lacksInterceptor(proxy) && !has(Provisional.class, proxy)) {
+    if (!lacksInterceptor(proxy)) {
       return;
     }
-    for (var spring :
+    proxy.removeAdvice(MARK);
+    for (var advisor :
         beans
             .getBeansOfType(BeanFactoryTransactionAttributeSourceAdvisor.class, false, false)
             .values()) {
-      if (lacksInterceptor(proxy)) {
-        proxy.addAdvisor(forFencedMethods(spring.getAdvice()));
-      }
-      for (Advisor advisor : proxy.getAdvisors()) {
-        if (advisor.getAdvice() instanceof Provisional && !proxy.isFrozen()) {
-          proxy.replaceAdvisor(advisor, forFencedMethods(spring.getAdvice()));
-        }
-      }
+      proxy.addAdvisor(new DefaultPointcutAdvisor(new MissedTransactions(), advisor.getAdvice()));
     }
-  }
-
-  private static Advisor forFencedMethods(Advice transactions) {
-    return new DefaultPointcutAdvisor(new MissedTransactions(), transactions);
   }
 
   private static boolean lacksInterceptor(Advised proxy) {

@@ -5,6 +5,7 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.cluster.PeerAddress;
 import io.holdfast.spring.NodeCustomizer;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Objects;
@@ -26,7 +27,7 @@ class EmbeddedConfiguration {
   @Bean
   HoldfastNode holdfastNode(
       HoldfastProperties properties,
-      ApplicationMeters meters,
+      ObjectProvider<MeterRegistry> meters,
       ObjectProvider<NodeCustomizer> customizers) {
     if (!properties.url().isEmpty()) {
       throw SetupException.twoStores("holdfast.embedded.*");
@@ -46,7 +47,7 @@ class EmbeddedConfiguration {
       node.insecure();
     }
     cluster(settings, node);
-    meters.registry().ifPresent(node::meters);
+    meters.ifUnique(node::meters);
     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
     return node.start();
   }

@@ -3,6 +3,8 @@ package io.holdfast.spring.internal.store;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.net.remote.RemoteStore;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -30,7 +32,7 @@ public class StoreConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  KeyValueStore holdfastStore(HoldfastProperties properties, ApplicationMeters meters)
+  KeyValueStore holdfastStore(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters)
       throws InterruptedException {
     if (properties.embedded() != null) {
       throw new SetupException(
@@ -45,7 +47,7 @@ public class StoreConfiguration {
               + SetupException.IN_TESTS);
     }
     var options = ClientSettings.of(properties);
-    meters.registry().ifPresent(options::meters);
+    meters.ifUnique(options::meters);
     if (!properties.failFast()) {
       options.connectInBackground();
     }

@@ -16,27 +16,30 @@ final class FrameProgress extends ChannelInboundHandlerAdapter {
    */
   private static final long MIN_BYTES_PER_SECOND = 31_250;
 
-  private long bytes;
-  private long startNanos;
+  /** Keeps a fast start from excusing a later trickle. */
+  private static final long MAX_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private boolean begun;
+  private long movingUntil;
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (message instanceof ByteBuf part) {
-      if (bytes == 0) {
-        startNanos = System.nanoTime();
-      }
-      bytes += part.readableBytes();
+      long now = System.nanoTime();
+      long lead = begun ? movingUntil - now : 0;
+      lead += TimeUnit.SECONDS.toNanos(part.readableBytes()) / MIN_BYTES_PER_SECOND;
+      movingUntil = now + Math.min(lead, MAX_LEAD_NANOS);
+      begun = true;
     }
     ctx.fireChannelRead(message);
   }
 
   void frameCompleted() {
-    bytes = 0;
+    begun = false;
   }
 
-  /** Returns whether a frame has begun and has kept the minimum rate on average. */
+  /** Returns whether a frame has begun and keeps the minimum rate. */
   boolean isMoving() {
-    return bytes > 0
-        && System.nanoTime() - startNanos <= TimeUnit.SECONDS.toNanos(bytes) / MIN_BYTES_PER_SECOND;
+    return begun && System.nanoTime() - movingUntil <= 0;
   }
 }

@@ -14,6 +14,8 @@ import com.google.protobuf.BytesValue;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.internal.FaultProxy;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -81,6 +83,18 @@ class PoorLinkTest {
     proxy.throttle(MEGABIT / 8);
 
     assertTrue(failureOf(send(sender, SMALL, LONG)).toString().contains("was lost"));
+  }
+
+  @Test
+  void shouldNotLetAFastStartExcuseATrickle() throws Exception {
+    var progress = new FrameProgress();
+    var channel = new EmbeddedChannel(progress);
+
+    // At the minimum rate, these bytes would last for over two minutes.
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[4_000_000]));
+
+    assertTrue(channel.finishAndReleaseAll());
+    Eventually.until(LONG, "the end of the progress", () -> !progress.isMoving());
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.holdfast.spring.internal;
 
-import static org.springframework.context.support.AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
-
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
@@ -19,6 +17,7 @@ import io.holdfast.spring.internal.method.AnnotatedMethods;
 import io.holdfast.spring.internal.method.MethodConfiguration;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
+import io.holdfast.spring.internal.store.StartPhase;
 import io.holdfast.spring.internal.store.StoreConfiguration;
 import io.holdfast.spring.internal.task.JobsLifecycle;
 import io.holdfast.spring.internal.task.KeepAlive;
@@ -80,8 +79,7 @@ public class HoldfastAutoConfiguration {
             .leaseTtl(properties.leaseTtl())
             .taskWrapper(new TaskObservations(registry));
     MeterRegistry metered = meters.getIfUnique();
-    // Spring adds this bean directly after it has registered all post-processors.
-    if (metered != null && !beans.containsSingleton(APPLICATION_EVENT_MULTICASTER_BEAN_NAME)) {
+    if (metered != null && !StartPhase.hasPostProcessors(beans)) {
       Log.of(HoldfastAutoConfiguration.class)
           .warn(
               "The meter registry may lack the JVM's meters and the application's filters, because an advisor or a"

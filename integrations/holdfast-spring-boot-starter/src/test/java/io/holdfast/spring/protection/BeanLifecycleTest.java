@@ -1,6 +1,7 @@
 package io.holdfast.spring.protection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import io.holdfast.spring.CurrentToken;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,6 +46,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
@@ -202,13 +205,16 @@ class BeanLifecycleTest {
 
   @SuppressWarnings("serial")
   static class SeedingAdvisor extends NameMatchMethodPointcutAdvisor {
+    final Users users;
+
     SeedingAdvisor(Users users) {
+      this.users = users;
       users.addAdministrator();
     }
   }
 
   /** Among these libraries, Spring creates the advisor before it has finished its own. */
-  @Import({Callers.class, Users.class})
+  @Import(Callers.class)
   static class SeedingRealm {
     @Bean
     static BeanDefinitionRegistryPostProcessor library() {
@@ -217,13 +223,22 @@ class BeanLifecycleTest {
     }
   }
 
-  @Test
-  void shouldWarnOfAFencedCallBeforeSpringHasTransactions() {
+  @Scope("prototype")
+  static class PrototypeUsers extends Users {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Users.class, PrototypeUsers.class})
+  void shouldWarnOfAFencedCallBeforeSpringHasTransactions(Class<?> users) {
     try (var log = new CapturedLog();
-        var context = Applications.start(SeedingRealm.class, Applications.MEMORY, "async=true")) {
+        var context =
+            Applications.start(
+                SeedingRealm.class,
+                Applications.MEMORY,
+                "async=true",
+                "spring.main.sources=" + users.getName())) {
       assertEquals(1, log.count("addAdministrator()", "without its transaction and fence"));
 
-      context.getBean(Users.class).addAdministrator();
+      context.getBean(SeedingAdvisor.class).users.addAdministrator();
       assertEquals(List.of("users"), Database.fences(context));
     }
   }
@@ -264,6 +279,34 @@ class BeanLifecycleTest {
 
       Applications.start(Metered.class, Applications.MEMORY).close();
       assertEquals(1, log.count("JVM's meters", "ApplicationReadyEvent"));
+    }
+  }
+
+  static class Observed extends Early {
+    @Bean
+    ObservationRegistry observations() {
+      return ObservationRegistry.create();
+    }
+
+    /** Adds a handler, as Spring Boot does. */
+    @Bean
+    static BeanPostProcessor handlers() {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+          if (bean instanceof ObservationRegistry registry) {
+            registry.observationConfig().observationHandler(context -> true);
+          }
+          return bean;
+        }
+      };
+    }
+  }
+
+  @Test
+  void shouldNotCreateTheObservationRegistryForAnEarlyCall() {
+    try (var context = Applications.start(Observed.class, Applications.MEMORY)) {
+      assertFalse(context.getBean(ObservationRegistry.class).isNoop());
     }
   }
 

@@ -47,7 +47,7 @@ final class EarlyBeans
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
     if (Libraries.TRANSACTIONS && bean instanceof Advised proxy) {
-      MissedTransactions.markCalls(proxy, Objects.requireNonNull(factory));
+      MissedTransactions.addDeferred(proxy, Objects.requireNonNull(factory));
     }
     Object result = bean;
     for (BeanPostProcessor processor : processors) {

@@ -9,25 +9,30 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
 import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.store.StartPhase;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Acquires the locks of annotated methods, and observes each wait. Thread-safe. */
 final class LockRequests {
   private final ActiveHolds active;
   private final SingletonSupplier<Locks> locks;
-  private final SingletonSupplier<ObservationRegistry> observations;
+  private final Supplier<ObservationRegistry> observations;
 
-  LockRequests(BeanFactory beans, ActiveHolds active) {
+  LockRequests(ConfigurableBeanFactory beans, ActiveHolds active) {
     this.active = active;
     this.locks = SingletonSupplier.of(() -> beans.getBean(Locks.class));
     var registry = beans.getBeanProvider(ObservationRegistry.class);
-    this.observations = SingletonSupplier.of(() -> registry.getIfUnique(() -> NOOP));
+    SingletonSupplier<ObservationRegistry> unique =
+        SingletonSupplier.of(() -> registry.getIfUnique(() -> NOOP));
+    // A registry that is created too early gets no handlers.
+    this.observations = () -> StartPhase.hasPostProcessors(beans) ? unique.obtain() : NOOP;
   }
 
   static UnavailableException interrupted(Grant.Key key, InterruptedException cause) {
@@ -82,7 +87,7 @@ final class LockRequests {
   }
 
   private Observation observe(LockDeclaration declared) {
-    return Observation.createNotStarted("holdfast.lock.wait", observations.obtain())
+    return Observation.createNotStarted("holdfast.lock.wait", observations.get())
         .lowCardinalityKeyValue("name", declared.annotation().name())
         .lowCardinalityKeyValue("outcome", "failed")
         .start();

@@ -6,9 +6,11 @@ import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
@@ -23,23 +25,35 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  */
 final class MissedTransactions extends StaticMethodMatcherPointcut {
   private static final String TOO_EARLY = MissedTransactions.class.getName();
-  private static final MethodInterceptor MARK =
-      call -> {
-        ((ProxyMethodInvocation) call).setUserAttribute(TOO_EARLY, true);
-        return call.proceed();
-      };
+
+  /**
+   * Uses Spring's interceptor once that exists, and marks earlier calls. A transaction for those
+   * would create the manager, and the beans that it needs would miss the advisor too.
+   */
+  private record Deferred(ConfigurableBeanFactory beans) implements MethodInterceptor {
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+      if (beans.containsSingleton(TRANSACTION_ADVISOR_BEAN_NAME)) {
+        var advisor = beans.getBean(TRANSACTION_ADVISOR_BEAN_NAME, Advisor.class);
+        return ((MethodInterceptor) advisor.getAdvice()).invoke(call);
+      }
+      ((ProxyMethodInvocation) call).setUserAttribute(TOO_EARLY, true);
+      return call.proceed();
+    }
+  }
 
   private MissedTransactions() {}
 
-  /**
-   * Marks the calls that come before {@link #addTo}. A transaction for them would create the
-   * manager now, and the beans that it needs would miss the advisor too.
-   */
-  static void markCalls(Advised proxy, ConfigurableBeanFactory beans) {
-    if (beans.isCurrentlyInCreation(TRANSACTION_ADVISOR_BEAN_NAME)
-        && lacksInterceptor(proxy)
-        && proxy.indexOf(MARK) < 0) {
-      proxy.addAdvisor(new DefaultPointcutAdvisor(new MissedTransactions(), MARK));
+  /** Covers the calls that come before {@link #addTo}, and the beans that are not singletons. */
+  static void addDeferred(Advised proxy, ConfigurableBeanFactory beans) {
+    if (!beans.isCurrentlyInCreation(TRANSACTION_ADVISOR_BEAN_NAME)) {
+      return;
+    }
+    if (lacksInterceptor(proxy) && !has(Deferred.class, proxy)) {
+      proxy.addAdvisor(new DefaultPointcutAdvisor(new MissedTransactions(), new Deferred(beans)));
+      new AdviceOrder().postProcessAfterInitialization(proxy, "");
+    } else if (AopProxyUtils.getSingletonTarget(proxy) instanceof Advised inner) {
+      addDeferred(inner, beans);
     }
   }
 
@@ -51,7 +65,9 @@ final class MissedTransactions extends StaticMethodMatcherPointcut {
     if (!lacksInterceptor(proxy)) {
       return;
     }
-    proxy.removeAdvice(MARK);
+    Stream.of(proxy.getAdvisors())
+        .filter(each -> each.getAdvice() instanceof Deferred)
+        .forEach(proxy::removeAdvisor);
     for (var advisor :
         beans
             .getBeansOfType(BeanFactoryTransactionAttributeSourceAdvisor.class, false, false)

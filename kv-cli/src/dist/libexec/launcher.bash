@@ -2,12 +2,13 @@
 #   class_path     the jars
 #   cache, archive the directory and file of the class data sharing (CDS) archive
 #   jars_changed   a file whose modification time changes with the jars
+# Give new variables the prefix holdfast_: they replace those of the same name in the environment of a locked command.
 # shellcheck shell=bash disable=SC2154
 
 # If stdin is closed, the JVM would treat the first file it opens as stdin. Substitute a descriptor whose reads fail.
 { true 3<&0; } 2>/dev/null || exec 0>/dev/null
 
-user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+holdfast_user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
 
 fail() {
   echo "holdfast: $1" >&2
@@ -117,15 +118,15 @@ size_initial_heap() {
 }
 
 # Sets heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
-# Also sets memory to its size in bytes, or to 0 if that is unknown.
+# Also sets holdfast_memory to its size in bytes, or to 0 if that is unknown.
 size_heap() {
   local total_kib=0 limit
   [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
   read_memory_limit
-  memory=$((total_kib << 10))
-  if [ "$limit" != max ] && ((limit < memory)); then
-    memory=$limit heap_percentage=50
-  elif ((memory > 0 && memory <= 4 << 30)); then
+  holdfast_memory=$((total_kib << 10))
+  if [ "$limit" != max ] && ((limit < holdfast_memory)); then
+    holdfast_memory=$limit heap_percentage=50
+  elif ((holdfast_memory > 0 && holdfast_memory <= 4 << 30)); then
     heap_percentage=50
   else
     heap_percentage=25
@@ -141,14 +142,14 @@ in_c_locale() {
 }
 
 has_aot_cache() {
-  [[ "$user_options" =~ -XX:AOT(Cache|Mode|Configuration) ]]
+  [[ "$holdfast_user_options" =~ -XX:AOT(Cache|Mode|Configuration) ]]
 }
 
 launch() {
-  local options=(-Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra memory heap_percentage initial max_heap=''
+  local options=(-Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra holdfast_memory heap_percentage initial max_heap=''
   local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
   # The JVM refuses two collectors, so the user's choice replaces ours.
-  for extra in $user_options; do
+  for extra in $holdfast_user_options; do
     [[ ! "$extra" =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+[kKmMgGtT]?)$ ]] || max_heap="${BASH_REMATCH[2]}"
     [[ ! "$extra" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || g1="${BASH_REMATCH[0]}" serial="${BASH_REMATCH[0]}"
   done

@@ -47,6 +47,13 @@ test('a server and a client use it in a read-only installation, with another col
   assert.equal(source('kv', 'RemoteStore'), 'shared');
 });
 
+test('the launcher keeps the variables of its caller, and ignores a translation', async () => {
+  const env = {memory: 'a', installed: 'b', libraries: 'c', user_options: 'd'};
+  const script = `exec() { printenv ${Object.keys(env).join(' ')}; exit; }; source "$0" lock`;
+  assert.equal(await start('bash', ['-c', script, `${copy}/bin/holdfast`], env).exits(0), 'a\nb\nc\nd\n');
+  assert.match(await flags({LC_ALL: undefined, LANG: 'C.UTF-8', LANGUAGE: 'de'}), ARCHIVE);
+});
+
 for (const [change, script] of Object.entries({
   'a jar is newer': 'touch -d tomorrow "$copy"/lib/jnats-*',
   'a jar differs only in content': 'jar=("$copy"/lib/kv-core-*); touch -r "$jar" time; printf "\\377" | dd of="$jar" bs=1 seek=10 conv=notrunc; touch -r time "$jar"',

@@ -195,14 +195,20 @@ public final class NettyLink implements PeerLink {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       requests = null;
-      var unbound = listening.close();
-      if (!listening.eventLoop().inEventLoop()) {
-        // The node may be opened again at once.
-        unbound.awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
-      }
+      listening.close();
+      awaitUnbound();
       inbound.close();
       peers.values().forEach(OutboundPeer::close);
       shutDown();
+    } else {
+      awaitUnbound();
+    }
+  }
+
+  /** The node may be opened again at once, also by a caller that was not the first to close. */
+  private void awaitUnbound() {
+    if (!listening.eventLoop().inEventLoop()) {
+      listening.closeFuture().awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
     }
   }
 

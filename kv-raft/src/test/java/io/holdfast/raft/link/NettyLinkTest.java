@@ -1,5 +1,6 @@
 package io.holdfast.raft.link;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -19,7 +21,9 @@ import com.google.protobuf.Message;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.OwnAddress;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,6 +74,29 @@ class NettyLinkTest {
     connect(one, TWO);
 
     assertEquals(7, termOf(ask(one, TWO, vote(7), LONG).get(20, TimeUnit.SECONDS)));
+  }
+
+  @Test
+  void shouldFreeThePortForEveryThreadThatCloses() throws Exception {
+    assumeTrue(Epoll.isAvailable(), "NIO frees a port only at its next selection");
+    var address = OwnAddress.choose().free(1).get(0);
+    for (int i = 0; i < 100; i++) {
+      var link = NettyLink.open(LinkOptions.of("c", ONE, address, addresses::get));
+      var started = new CountDownLatch(1);
+      var other =
+          CompletableFuture.runAsync(
+              () -> {
+                started.countDown();
+                link.close();
+              });
+      started.await();
+
+      link.close();
+
+      assertDoesNotThrow(
+          () -> new ServerSocket(address.getPort(), 1, address.getAddress()).close());
+      other.get();
+    }
   }
 
   @Test

@@ -47,6 +47,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
@@ -270,11 +271,20 @@ class BeanLifecycleTest {
     }
   }
 
+  @Import(SimpleMeterRegistry.class)
+  static class OwnMulticaster {
+    @Bean({"events", "applicationEventMulticaster"})
+    SimpleApplicationEventMulticaster events() {
+      return new SimpleApplicationEventMulticaster();
+    }
+  }
+
   @Test
   void shouldWarnOnlyIfTheMeterRegistryIsCreatedEarly() {
     try (var log = new CapturedLog()) {
       Applications.start(Early.class, Applications.MEMORY).close();
       Applications.start(SimpleMeterRegistry.class, Applications.MEMORY).close();
+      Applications.start(OwnMulticaster.class, Applications.MEMORY).close();
       assertEquals(0, log.count("JVM's meters"));
 
       Applications.start(Metered.class, Applications.MEMORY).close();

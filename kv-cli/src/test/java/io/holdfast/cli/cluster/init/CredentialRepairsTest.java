@@ -181,6 +181,7 @@ class CredentialRepairsTest {
         var second = cluster.startMember("n2")) {
       Eventually.until(
           LONG, "a quota", () -> hasLeader(first) && hasLeader(second) && hasQuota(first));
+      cluster.awaitReports(first, second);
       cluster.run(0, "cluster add-app --dir DIR billing");
       cluster.reload(first, "n1");
 

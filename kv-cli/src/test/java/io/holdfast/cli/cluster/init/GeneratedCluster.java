@@ -3,10 +3,14 @@ package io.holdfast.cli.cluster.init;
 import io.holdfast.cli.CommandOutput;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,11 +80,28 @@ public record GeneratedCluster(Path directory, String host) {
 
   public KeyValueStore connect(HoldfastNode node, String user, String password)
       throws InterruptedException {
-    return RemoteStore.connect(
-        RemoteOptions.to(node.url().orElseThrow())
-            .tls(new ClientTls(directory.resolve("ca.pem"), null, null, false))
-            .user(user, password)
-            .build());
+    return RemoteStore.connect(options(node, user, password));
+  }
+
+  /** Waits for the connections that carry the nodes' reports, which open after those of Raft. */
+  void awaitReports(HoldfastNode... nodes) throws Exception {
+    for (HoldfastNode node : nodes) {
+      try (var scheduler = ThreadScheduler.create("reports");
+          var remote =
+              RemoteCluster.connect(options(node, "admin", password("admin")), scheduler)) {
+        Eventually.until(
+            Duration.ofSeconds(60),
+            "every node's report",
+            () -> Waiting.on(remote.credentials()).size() == nodes.length);
+      }
+    }
+  }
+
+  private RemoteOptions options(HoldfastNode node, String user, String password) {
+    return RemoteOptions.to(node.url().orElseThrow())
+        .tls(new ClientTls(directory.resolve("ca.pem"), null, null, false))
+        .user(user, password)
+        .build();
   }
 
   /** Runs a command against a node as the administrator. */

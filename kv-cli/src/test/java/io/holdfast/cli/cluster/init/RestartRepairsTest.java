@@ -35,6 +35,7 @@ class RestartRepairsTest {
     try (var first = cluster.startMember("n1");
         var second = cluster.startMember("n2")) {
       awaitCluster(first);
+      cluster.awaitReports(first, second);
       try (var healthy = new RepairCheck.HealthyClient(first.store(), true)) {
         String key = cluster.read("n2/node.key");
         cluster.write("n2/node.key", cluster.read("n1/node.key"));
@@ -78,6 +79,7 @@ class RestartRepairsTest {
     try (var first = cluster.startMember("n1");
         var second = cluster.startMember("n2")) {
       awaitCluster(first);
+      cluster.awaitReports(first, second);
       second.checkFilesWith(() -> Optional.of(foreign));
       Files.delete(directory.resolve("n2/node.key"));
 

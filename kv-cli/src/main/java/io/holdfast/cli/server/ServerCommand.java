@@ -428,10 +428,17 @@ public final class ServerCommand implements Callable<Integer> {
           + "' for details and recovery steps.";
     }
     return failure instanceof StorageFaultException fault
-        ? " because its storage failed: "
+        ? (ranOutOfMemory(fault)
+                ? " because it ran out of memory, and its storage failed: "
+                : " because its storage failed: ")
             + what
             + (filesAreGone(fault) ? "." : ". No acknowledged write is lost.")
         : ": " + what;
+  }
+
+  private static boolean ranOutOfMemory(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof OutOfMemoryError || ranOutOfMemory(failure.getCause()));
   }
 
   /** Returns whether files have vanished, and possibly acknowledged writes with them. */

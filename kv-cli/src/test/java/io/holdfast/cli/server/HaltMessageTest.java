@@ -44,6 +44,15 @@ class HaltMessageTest {
         said(new StorageFaultException("failed", new IOException("I/O error"))).contains(PROMISE));
   }
 
+  @Test
+  void shouldNameMemoryAsTheCauseOfAFailedWrite() {
+    var full = new StorageFaultException("failed", new OutOfMemoryError("Java heap space"));
+
+    assertTrue(said(full).startsWith(" because it ran out of memory"));
+    assertTrue(said(new StorageFaultException("disabled", full)).contains("ran out of memory"));
+    assertFalse(said(new StorageFaultException("failed", new IOException())).contains("memory"));
+  }
+
   private String said(Throwable fault) {
     return ServerCommand.because(fault, fault.getMessage(), folder);
   }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  */
 public final class ServerFeatures {
   private static final Pattern VERSION = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})(\\D.*)?");
+  private static final Pattern BEFORE_2_9_12 = Pattern.compile("v?2\\.9\\.(\\d|1[01])(\\D.*)?");
 
   /** A feature and the NATS version that introduced it, according to the cited NATS ADRs. */
   public enum Feature {
@@ -106,6 +107,14 @@ public final class ServerFeatures {
     if (config.flags().atomicBatches()) {
       require(Feature.ATOMIC_BATCHES, description);
     }
+  }
+
+  /**
+   * Returns whether purging one key moves every consumer whose filter matches it, and so falsifies
+   * their pending counts (source: {@code purge} in {@code server/stream.go} before NATS 2.9.12).
+   */
+  public boolean purgeMovesConsumers() {
+    return !holdfast && BEFORE_2_9_12.matcher(version()).matches();
   }
 
   public TtlPrecision ttlPrecision() {

@@ -186,6 +186,19 @@ public final class StreamClient {
         alone);
   }
 
+  /** Counts the keys that match a filter, including deleted ones. */
+  public CompletionStage<Long> countKeys(String bucket, String filter, Lane lane) {
+    String subjects = StreamJson.keyPrefix(bucket) + filter;
+    // An offset past the end omits the names.
+    Bytes body =
+        JsonBody.of(
+            fields -> fields.text("subjects_filter", subjects).number("offset", Integer.MAX_VALUE));
+    var message = new Outgoing(API + "STREAM.INFO." + StreamJson.stream(bucket), body);
+    return requester
+        .send(new Call("look up bucket '" + bucket + "'", lane, Effect.READ, left -> message))
+        .thenApply(reply -> result(reply, bucket).number("total", 0));
+  }
+
   public CompletionStage<List<BucketStatus>> all() {
     return names(0, new ArrayList<>()).thenCompose(this::statuses);
   }

@@ -24,6 +24,7 @@ final class ConsumerSubscription {
   private long highestRevision;
   private long distinct;
   private long initial;
+  private long firstCounted;
   private final List<Incoming> buffered = new ArrayList<>();
   private boolean confirmed;
   private boolean open = true;
@@ -53,9 +54,18 @@ final class ConsumerSubscription {
     return !confirmed;
   }
 
-  /** Records how many entries were pending when the server created the consumer. */
-  void created(long waiting) {
-    initial = waiting;
+  /** Records and returns how many entries were pending when the server created the consumer. */
+  long created(JsonFields info) {
+    JsonFields delivered = info.object("delivered");
+    long sent = delivered.number("consumer_seq", 0);
+    firstCounted = sent == 0 ? delivered.number("stream_seq", 0) + 1 : 0;
+    initial = info.number("num_pending", 0) + sent;
+    return initial;
+  }
+
+  /** Returns the revision from which the server made that count, or 0 if it is unknown. */
+  long firstCounted() {
+    return firstCounted;
   }
 
   /**

@@ -11,12 +11,13 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler.Cancellation;
-import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.protocol.Subjects;
 import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
@@ -29,6 +30,7 @@ import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamClient.BucketState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,9 @@ final class RemoteWatch implements Watch {
 
   /** Whether a consumer info request is in flight. */
   private boolean infoRequested;
+
+  /** The result of {@link #countKeys} just before the consumer was created. */
+  private long expectedKeys;
 
   private final IdleTimer idleTimer;
   private final StallDetector stalls;
@@ -149,11 +154,29 @@ final class RemoteWatch implements Watch {
     }
     int expectedGeneration = ++generation;
     infoRequested = false;
+    var counted =
+        countKeys().thenAccept(keys -> ifCurrent(expectedGeneration, () -> expectedKeys = keys));
     manager
         .streams()
         .bucketState(bucket, Lane.RESERVED)
+        .thenCompose(found -> counted.thenApply(done -> found))
         .whenComplete(
             (found, failure) -> ifCurrent(expectedGeneration, () -> onBucketState(found, failure)));
+  }
+
+  /** Counts the keys to list if the purge of one could hide the others. Otherwise, returns 0. */
+  private CompletionStage<Long> countKeys() {
+    String filter = filters.serverFilters(false).get(0);
+    boolean listing =
+        options.start() instanceof Start.Latest && position.revision() == 0 && !position.synced();
+    return listing && !Subjects.isLiteral(filter) && manager.server().purgeMovesConsumers()
+        ? manager.streams().countKeys(bucket, filter, Lane.RESERVED)
+        : CompletableFuture.completedFuture(0L);
+  }
+
+  private void restartAfterPurge() {
+    log.debug("Restarting the watch of bucket '{}', which began during a purge", bucket);
+    scheduleRestart();
   }
 
   private void onBucketState(@Nullable BucketState found, @Nullable Throwable failure) {
@@ -223,10 +246,11 @@ final class RemoteWatch implements Watch {
       return;
     }
     try {
-      JsonFields info = StreamClient.result(reply, bucket);
-      long waiting =
-          info.number("num_pending", 0) + info.object("delivered").number("consumer_seq", 0);
-      current.created(waiting);
+      long waiting = current.created(StreamClient.result(reply, bucket));
+      if (waiting < expectedKeys && current.firstCounted() >= bucketState.lastRevision()) {
+        restartAfterPurge(); // A consumer that was moved to the end may deliver nothing.
+        return;
+      }
       idleTimer.markActive();
       verifyBucket(waiting == 0);
     } catch (RuntimeException e) {
@@ -324,6 +348,10 @@ final class RemoteWatch implements Watch {
     if (!current.isNext(delivery)) {
       log.info("Restarting the watch of bucket '{}' after a missed delivery", bucket);
       restart();
+      return;
+    }
+    if (expectedKeys > 0 && delivery.revision() < current.firstCounted()) {
+      restartAfterPurge(); // The server's count is too low, and would end the listing early.
       return;
     }
     stalls.delivered(delivery.revision());

@@ -74,6 +74,14 @@ class ServerFeaturesTest {
   }
 
   @Test
+  void shouldKnowTheVersionsInWhichAPurgeMovesConsumers() {
+    assertTrue(of("2.9.0").purgeMovesConsumers());
+    assertTrue(of("2.9.11").purgeMovesConsumers());
+    assertFalse(of("2.9.12").purgeMovesConsumers());
+    assertFalse(of("2.10.1").purgeMovesConsumers());
+  }
+
+  @Test
   void shouldReportTheTtlPrecision() {
     assertEquals(TtlPrecision.NONE, of("2.10.0").ttlPrecision());
     assertEquals(TtlPrecision.SECONDS, of("2.11.0").ttlPrecision());

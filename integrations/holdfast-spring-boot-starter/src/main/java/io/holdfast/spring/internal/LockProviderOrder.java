@@ -1,11 +1,15 @@
 package io.holdfast.spring.internal;
 
+import io.holdfast.kv.internal.logging.Log;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -16,6 +20,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * locked work.
  */
 final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableListableBeanFactory> {
+  private static final Log log = Log.of(LockProviderOrder.class);
   private static final String PROVIDER = "holdfastLockProvider";
 
   /** An application may give its own provider the same name. */
@@ -28,7 +33,14 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
         || !CONFIGURATION.equals(beans.getBeanDefinition(PROVIDER).getFactoryBeanName())) {
       return;
     }
-    beans.getBean(PROVIDER);
+    try {
+      beans.getBean(PROVIDER);
+    } catch (BeanCreationException e) {
+      if (beans.getBeanDefinition(PROVIDER).isLazyInit()) {
+        return; // It fails again if the application uses it.
+      }
+      throw e;
+    }
     var needed = new HashSet<String>();
     addWithDependencies(PROVIDER, needed, beans);
     // Spring destroys dependent beans in the order of their registration.
@@ -36,11 +48,33 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
     var executors = List.of(beans.getBeanNamesForType(Executor.class, false, false));
     // Younger beans still end before an executor, because they may have to stop their tasks.
     var youngestFirst = new ArrayDeque<String>();
-    Stream.of(beans.getSingletonNames())
+    disposableBeans(beans).stream()
         .filter(name -> !needed.contains(name))
         .dropWhile(name -> !executors.contains(name))
         .forEach(youngestFirst::push);
     youngestFirst.forEach(name -> beans.registerDependentBean(PROVIDER, name));
+  }
+
+  /**
+   * Returns the beans in the reverse of their destruction order, for which Spring has no API. The
+   * order of the singletons differs, and would close a bean that another still uses.
+   */
+  private static List<String> disposableBeans(ConfigurableListableBeanFactory beans) {
+    try {
+      var disposable =
+          (Map<?, ?>)
+              Objects.requireNonNull(
+                  new DirectFieldAccessor(beans).getPropertyValue("disposableBeans"));
+      synchronized (disposable) {
+        return disposable.keySet().stream().map(String::valueOf).toList();
+      }
+    } catch (RuntimeException e) {
+      log.warn(
+          "Cannot read Spring's shutdown order, so a ShedLock task on an executor that a servlet"
+              + " filter needs can lose its lock at shutdown. Inject that executor with @Lazy",
+          e);
+      return List.of();
+    }
   }
 
   private static void addWithDependencies(

@@ -20,6 +20,12 @@ HOLDFAST = [*JAVA, "-cp", f"kv-cli/target/kv-cli-{VERSION}.jar:kv-cli/target/lib
 CLIENT = ("holdfast-client", "compile")
 SERVERS = [(artifact, scope) for artifact in ("kv-node", "kv-junit") for scope in ("compile", "test")]
 PROJECTS = [(CLIENT,), *((CLIENT, server) for server in SERVERS), *((server, CLIENT) for server in SERVERS)]
+# Maven prefers the nearest version, so a library that moves up displaces an application's own, even from test scope.
+DEPTHS = {
+    "kv-node": {"netty-codec-http": 2, "netty-handler": 3, "netty-common": 3, "protobuf-java": 3},
+    "kv-junit": {"netty-codec-http": 3, "netty-handler": 3, "netty-common": 3, "protobuf-java": 4},
+}
+PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
 os.environ.setdefault("MAVEN_OPTS", " ".join(JAVA[1:]))
 
 
@@ -51,8 +57,16 @@ def resolve(root):
         write_pom(root / name, f"<dependencies>{dependencies}</dependencies>")
     for scope in ("runtime", "test"):
         run("mvn", "-q", "-B", "-ntp", "-f", root, *MAVEN_OPTIONS, f"-DincludeScope={scope}", f"-Dmdep.outputFile={scope}",
-            "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath")
+            f"{PLUGIN}:build-classpath", "-DoutputFile=tree", f"{PLUGIN}:tree")
         yield {project: frozenset((root / name / scope).read_text().split(":")) for project, name in names.items()}
+
+
+def check_depths(root):
+    for server, expected in DEPTHS.items():
+        tree = (root / f"{server}-test_holdfast-client-compile/tree").read_text()
+        found = {name: len(indent) // 3 for indent, name in re.findall(r"(?m)^(\W*)[\w.]+:([\w-]+):", tree) if name in expected}
+        if found != expected:
+            sys.exit(f"client: the libraries of {server} have moved from the depths {expected} to {found}")
 
 
 def start_cluster(files, cleanup):
@@ -81,6 +95,7 @@ def check_client(jars, files, classes):
 
 def main(scratch):
     runtime, test = resolve(scratch / "projects")
+    check_depths(scratch / "projects")
     alone = runtime[PROJECTS[0]]
     for project in PROJECTS:
         if any(scope == "test" for _, scope in project) and runtime[project] != alone:

@@ -34,14 +34,14 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-node</artifactId>
-    </dependency>
     <!-- Keeps all of Netty at one depth, so that Maven does not mix it with another library's version. -->
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-raft</artifactId>
+      <artifactId>kv-junit-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>kv-node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>

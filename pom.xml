@@ -30,7 +30,6 @@
     <module>integrations/holdfast-client</module>
     <module>integrations/kv-shedlock</module>
     <module>kv-node</module>
-    <module>integrations/kv-junit-netty</module>
     <module>integrations/kv-junit</module>
     <module>integrations/holdfast-spring-boot-starter</module>
     <module>kv-console</module>
@@ -194,11 +193,6 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>kv-junit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.holdfast</groupId>
-        <artifactId>kv-junit-netty</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -83,11 +83,6 @@
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>
-        <artifactId>kv-junit-netty</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.holdfast</groupId>
         <artifactId>kv-console</artifactId>
         <version>${project.version}</version>
       </dependency>

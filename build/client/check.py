@@ -22,9 +22,12 @@ SERVERS = [(artifact, scope) for artifact in ("kv-node", "kv-junit") for scope i
 PROJECTS = [(CLIENT,), *((CLIENT, server) for server in SERVERS), *((server, CLIENT) for server in SERVERS)]
 # Maven prefers the nearest version, so a library that moves up displaces an application's own, even from test scope.
 DEPTHS = {
-    "kv-node": {"netty-codec-http": 2, "netty-handler": 3, "netty-common": 3, "protobuf-java": 3},
-    "kv-junit": {"netty-codec-http": 3, "netty-handler": 3, "netty-common": 3, "protobuf-java": 4},
+    "kv-node-test_holdfast-client-compile": {"netty-codec-http": 2, "netty-handler": 3, "protobuf-java": 3},
+    "kv-junit-test_holdfast-client-compile": {"netty-codec-http": 3, "netty-handler": 3, "protobuf-java": 4},
+    "holdfast-client-compile_kv-junit-test": {"netty-codec-http": 3, "netty-handler": 4, "protobuf-java": 4},
 }
+# Here the kv-net of kv-junit wins, with its Netty. An exclusion would change the depths.
+JUNIT_FIRST = (("kv-junit", "test"), CLIENT)
 PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
 os.environ.setdefault("MAVEN_OPTS", " ".join(JAVA[1:]))
 
@@ -62,11 +65,11 @@ def resolve(root):
 
 
 def check_depths(root):
-    for server, expected in DEPTHS.items():
-        tree = (root / f"{server}-test_holdfast-client-compile/tree").read_text()
+    for project, expected in DEPTHS.items():
+        tree = (root / project / "tree").read_text()
         found = {name: len(indent) // 3 for indent, name in re.findall(r"(?m)^(\W*)[\w.]+:([\w-]+):", tree) if name in expected}
         if found != expected:
-            sys.exit(f"client: the libraries of {server} have moved from the depths {expected} to {found}")
+            sys.exit(f"client: the libraries of {project} have moved from the depths {expected} to {found}")
 
 
 def start_cluster(files, cleanup):
@@ -98,8 +101,9 @@ def main(scratch):
     check_depths(scratch / "projects")
     alone = runtime[PROJECTS[0]]
     for project in PROJECTS:
-        if any(scope == "test" for _, scope in project) and runtime[project] != alone:
-            sys.exit(f"client: test scope changes production in {project}: {sorted(runtime[project] ^ alone)}")
+        changed = {jar for jar in runtime[project] ^ alone if project != JUNIT_FIRST or "/io/netty/" not in jar}
+        if any(scope == "test" for _, scope in project) and changed:
+            sys.exit(f"client: test scope changes production in {project}: {sorted(changed)}")
 
     # On a loopback address of its own, the default ports are free.
     host = "127." + ".".join(str(random.randint(1, 254)) for _ in range(3))

@@ -26,18 +26,6 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-net</artifactId>
-      <!-- Otherwise this module, in test scope, would give the kv-net of holdfast-client Netty in production. -->
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Keeps all of Netty at one depth, so that Maven does not mix it with another library's version. -->
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-junit-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -69,7 +69,10 @@ final class YamlReader {
       if (pasted.find()) {
         throw settings.error(
             SettingsText.lineAt(text, pasted.start()),
-            "a no-break space follows ':': use a plain space");
+            "a no-break space follows ':': use a plain space. If it is intended, correct line "
+                + line(e.getProblemMark())
+                + ": "
+                + e.getProblem());
       }
       throw settings.error(
           line(e.getProblemMark()),

@@ -138,6 +138,16 @@ class OrdinaryFilesTest {
   }
 
   @Test
+  void shouldNameASyntaxErrorBesideAHarmlessNoBreakSpace() {
+    byte[] text = "# Note:\u202Fx\na: [1\nb: 2\n".getBytes(UTF_8);
+
+    String message =
+        assertThrows(InvalidArgumentException.class, () -> read("a.yml", text)).getMessage();
+
+    assertTrue(message.contains("line 3: expected ',' or ']'"), message);
+  }
+
+  @Test
   void shouldReadOrRejectUnusualValues() {
     refuses("a.yml", "a: 1\nb: [2\n", 3, "check the indentation");
     var pasted =

@@ -12,6 +12,7 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 
 /**
  * Creates the starter's ShedLock provider before the application's beans, so that it is closed
@@ -43,16 +44,26 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
     }
     var needed = new HashSet<String>();
     addWithDependencies(PROVIDER, needed, beans);
-    // Spring destroys dependent beans in the order of their registration.
-    beans.registerDependentBean(PROVIDER, "holdfastLockDrain");
-    var executors = List.of(beans.getBeanNamesForType(Executor.class, false, false));
+    // An executor without a destroy method is ended by a bean that injects it.
+    var executorsAndUsers = new HashSet<String>();
+    for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
+      executorsAndUsers.add(executor);
+      executorsAndUsers.addAll(List.of(beans.getDependentBeans(executor)));
+    }
     // Younger beans still end before an executor, because they may have to stop their tasks.
     var youngestFirst = new ArrayDeque<String>();
     disposableBeans(beans).stream()
         .filter(name -> !needed.contains(name))
-        .dropWhile(name -> !executors.contains(name))
+        .dropWhile(name -> !executorsAndUsers.contains(name))
         .forEach(youngestFirst::push);
-    youngestFirst.forEach(name -> beans.registerDependentBean(PROVIDER, name));
+    youngestFirst.push("holdfastLockDrain");
+    // Spring destroys dependent beans in the order of their registration. These are registered at
+    // shutdown, so that they follow the beans that inject the provider lazily.
+    if (beans instanceof DefaultSingletonBeanRegistry registry) {
+      registry.registerDisposableBean(
+          LockProviderOrder.class.getName(),
+          () -> youngestFirst.forEach(name -> beans.registerDependentBean(PROVIDER, name)));
+    }
   }
 
   /**

@@ -426,8 +426,26 @@ class BeanLifecycleTest {
     }
   }
 
+  /** Spring does not end this executor. The bean that injects it does. */
+  static class OwnedExecutor {
+    @Bean
+    static BeanFactoryPostProcessor pool() {
+      return beans -> beans.registerSingleton("executor", new WaitingExecutor());
+    }
+
+    @Bean
+    DisposableBean owner(WaitingExecutor executor) {
+      return executor::destroy;
+    }
+
+    @Bean
+    BeanPostProcessor processor(DisposableBean owner) {
+      return new BeanPostProcessor() {};
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(classes = {WaitingExecutor.class, EarlyExecutor.class})
+  @ValueSource(classes = {WaitingExecutor.class, EarlyExecutor.class, OwnedExecutor.class})
   void shouldKeepAShedLockLockUntilTheExecutorHasEnded(Class<?> beans) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var rivals = Locks.on(node.store())) {

@@ -7,8 +7,11 @@ import io.holdfast.election.Elections;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.spring.Applications;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,8 +24,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 
-/** Closing the ShedLock provider late must not disturb beans that do not use it. */
+/** Closing the ShedLock provider late must not disturb the application's beans. */
 @Timeout(60)
 @Tag("extended")
 class DestructionOrderTest {
@@ -77,6 +81,42 @@ class DestructionOrderTest {
     var buffer = context.getBean(Buffer.class);
     context.close();
     assertTrue(buffer.flushed);
+  }
+
+  static class LazyUser implements DisposableBean {
+    final LockProvider provider;
+    private final Locks locks;
+    boolean locked;
+
+    LazyUser(@Lazy LockProvider provider, Locks locks) {
+      this.provider = provider;
+      this.locks = locks;
+    }
+
+    @Override
+    public void destroy() throws Exception {
+      try (var held = locks.mutex("journal").tryAcquire().orElseThrow()) {
+        locked = held.held();
+      }
+    }
+  }
+
+  @Import(LazyUser.class)
+  static class EarlyLazyUser {
+    @Bean
+    BeanPostProcessor processor(LazyUser user) {
+      return new BeanPostProcessor() {};
+    }
+  }
+
+  @Test
+  void shouldDrainTheLocksAfterABeanThatInjectsTheProviderLazily() {
+    var context = Applications.start(EarlyLazyUser.class, Applications.MEMORY);
+    var user = context.getBean(LazyUser.class);
+    var task = new LockConfiguration(Instant.now(), "billing", Duration.ofHours(1), Duration.ZERO);
+    user.provider.lock(task).orElseThrow().unlock();
+    context.close();
+    assertTrue(user.locked);
   }
 
   static class Mocks {

@@ -65,14 +65,10 @@ final class YamlReader {
       new Compose(options).composeAllFromString(text).forEach(this::document);
       warnOfNoBreakSpaces(text);
     } catch (MarkedYamlEngineException e) {
-      var pasted = NO_BREAK.matcher(text);
-      if (pasted.find()) {
+      int pasted = text.indexOf(":\u00A0");
+      if (pasted >= 0) {
         throw settings.error(
-            SettingsText.lineAt(text, pasted.start()),
-            "a no-break space follows ':': use a plain space. If it is intended, correct line "
-                + line(e.getProblemMark())
-                + ": "
-                + e.getProblem());
+            SettingsText.lineAt(text, pasted), "a no-break space follows ':': use a plain space");
       }
       throw settings.error(
           line(e.getProblemMark()),

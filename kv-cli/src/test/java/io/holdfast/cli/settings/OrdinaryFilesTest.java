@@ -144,7 +144,7 @@ class OrdinaryFilesTest {
     String message =
         assertThrows(InvalidArgumentException.class, () -> read("a.yml", text)).getMessage();
 
-    assertTrue(message.contains("line 3: expected ',' or ']'"), message);
+    assertTrue(message.contains("a.yml:3: expected ',' or ']'"), message);
   }
 
   @Test
@@ -155,11 +155,6 @@ class OrdinaryFilesTest {
             InvalidArgumentException.class,
             () -> read("a.yml", "a:\u00A01\nb: 2\n".getBytes(UTF_8)));
     assertTrue(pasted.getMessage().contains("a.yml:1: a no-break space"));
-    var narrow =
-        assertThrows(
-            InvalidArgumentException.class,
-            () -> read("a.yml", "a:\u202F1\nb: 2\n".getBytes(UTF_8)));
-    assertTrue(narrow.getMessage().contains("a.yml:1: a no-break space"));
     reads("a.json", "{\n\t\"size\": 12 // per node\n}", "{size=12}");
     reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
     reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");

@@ -138,7 +138,7 @@ class OrdinaryFilesTest {
   }
 
   @Test
-  void shouldNameASyntaxErrorBesideAHarmlessNoBreakSpace() {
+  void shouldNameASyntaxErrorBesideANarrowNoBreakSpace() {
     byte[] text = "# Note:\u202Fx\na: [1\nb: 2\n".getBytes(UTF_8);
 
     String message =

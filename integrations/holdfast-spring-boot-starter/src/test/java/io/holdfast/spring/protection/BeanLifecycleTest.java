@@ -435,7 +435,7 @@ class BeanLifecycleTest {
 
     @Bean
     DisposableBean owner(WaitingExecutor executor) {
-      return executor::destroy;
+      return () -> executor.destroy();
     }
 
     @Bean

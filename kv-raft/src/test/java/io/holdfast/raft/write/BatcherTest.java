@@ -357,6 +357,24 @@ class BatcherTest {
 
   @Test
   @Tag("G51")
+  void shouldFailTheRestOfAChainWhoseBatchIsRejectedWhileClosing() throws Exception {
+    Sender chain = Sender.client().newChain();
+    batcher.lead(1);
+    var rejected = batcher.submit(put("a"), 100, chain);
+    var queued = batcher.submit(put("b"), 100, chain);
+    batcher.submit(put("other"));
+    batcher.drain(new UnavailableException("closing"), Duration.ZERO);
+
+    batcher.retry(sealed.get(0));
+
+    assertEquals(List.of(List.of("a"), List.of("other")), keys());
+    assertInstanceOf(UnavailableException.class, failure(rejected));
+    assertInstanceOf(UnavailableException.class, failure(queued));
+    assertEquals(1, batcher.waiting());
+  }
+
+  @Test
+  @Tag("G51")
   void shouldNotResendADeleteWhoseChainAFullDiskHasBroken() {
     Sender chain = Sender.client().newChain();
     batcher.submit(put("a"), 100, chain);

@@ -173,6 +173,11 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
       gone();
       return;
     }
+    if (!taken.lease().term().held()) {
+      // After a suspend, only a renewal can confirm the grant. held() has requested one.
+      afterRenewal(taken.lease(), () -> confirmed(taken, found));
+      return;
+    }
     if (ticket == null && session.options.random().nextInt(GRANTS_PER_TICKET) == 0) {
       // Otherwise a client that reacquires immediately would starve the waiters.
       session.busy.add(keys);
@@ -180,6 +185,24 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     lock = null;
     end();
     listener.granted(taken, LockRecord.token(found.get()), found.get().revision());
+  }
+
+  /** Runs {@code step} at the next confirmation of the lock's lease, or restarts if that ends. */
+  private void afterRenewal(SessionLease lease, Runnable step) {
+    pause.cancel();
+    lease.add(
+        new LeaseListener() {
+          @Override
+          public void confirmed() {
+            lease.remove(this);
+            step.run();
+          }
+
+          @Override
+          public void lost(LossReason reason) {
+            gone();
+          }
+        });
   }
 
   private void notTaken(Throwable error) {

@@ -272,7 +272,10 @@ public interface ConfigView extends AutoCloseable {
   /** {@return whether the values are loading, restored from disk, current or stale} */
   State state();
 
-  /** {@return the time since the store last confirmed the values, or empty if it never has} */
+  /**
+   * {@return the time since the store last confirmed the values, or empty if it never has} It is
+   * the larger of the times on the monotonic clock and the wall clock, so it includes a suspend.
+   */
   Optional<Duration> age();
 
   /** {@return the error that keeps the view from being current, or empty if there is none} */

@@ -66,6 +66,31 @@ class PeriodicCheckTest {
   }
 
   @Test
+  void shouldCountASuspendInTheAgeUntilTheNextCheck() {
+    var machine = world.time.client("machine");
+    var view = world.ready(ConfigView.on(world.bucket, ConfigOptions.on(machine)));
+    world.settle();
+
+    machine.suspend();
+    world.time.advance(Duration.ofHours(1));
+    machine.resume();
+
+    assertEquals(3600, view.age().orElseThrow().toSeconds());
+    passChecks(1);
+    assertEquals(1, view.age().orElseThrow().toSeconds());
+  }
+
+  @Test
+  void shouldNotReduceTheAgeWhenTheWallClockIsSetBack() {
+    var view = open();
+    passChecks(1);
+
+    world.time.setWallTime(world.time.clock().wallTime().minus(Duration.ofHours(1)));
+
+    assertEquals(Optional.of(Duration.ofSeconds(1)), view.age());
+  }
+
+  @Test
   void shouldNotReloadWhenOnlyUnwatchedKeysChange() {
     world.putAll("own.a", "1", "own.b", "2");
     var view = open("own.>");

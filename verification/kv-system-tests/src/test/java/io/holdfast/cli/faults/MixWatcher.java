@@ -15,7 +15,12 @@ import java.util.concurrent.TimeUnit;
 
 /** A watch of everything by an unmodified jnats, at one node. Guarded by its monitor. */
 final class MixWatcher implements KeyValueWatcher {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** How often jnats looks for missed heartbeats. The first check after a silence can miss it. */
+  private static final long HEARTBEAT_CHECK_SECONDS = 15;
+
+  private static final long MARGIN_SECONDS = 10;
+  private static final long PATIENCE_NANOS =
+      TimeUnit.SECONDS.toNanos(2 * HEARTBEAT_CHECK_SECONDS + MARGIN_SECONDS);
 
   private final String name;
   private final Connection connection;

@@ -30,8 +30,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -106,7 +108,9 @@ public class HoldfastAutoConfiguration {
         registry ? integrations.detectingCollisions(options, context.getEnvironment()) : options);
   }
 
+  /** A child context must not drain its parent's client. */
   @Bean
+  @ConditionalOnBean(value = Locks.class, search = SearchStrategy.CURRENT)
   LockDrain holdfastLockDrain(Locks locks, Defaults defaults, HoldfastProperties properties) {
     return new LockDrain(locks, properties.shutdownTimeout(), defaults.options().closeTimeout());
   }

@@ -15,6 +15,7 @@ module io.holdfast.locks {
       io.holdfast.cli,
       io.holdfast.election,
       io.holdfast.schedule,
+      io.holdfast.shedlock,
       io.holdfast.spring;
   exports io.holdfast.locks.internal.inspect to
       io.holdfast.cli,

@@ -17,6 +17,7 @@ import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.hold.KeptLocks;
 import io.holdfast.locks.internal.inspect.LockListing;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.mutex.HolderWatch;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * Creates the lock recipes of one client and manages its shutdown. Mutable state is confined to the
  * session's mailbox.
  */
-final class LockClient implements Locks {
+final class LockClient implements Locks, KeptLocks.Owner {
   private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
@@ -60,6 +61,10 @@ final class LockClient implements Locks {
   private final AtomicReference<@Nullable ShutdownDrain> onShutdown = new AtomicReference<>();
 
   private final Set<HolderWatch> observations = new LinkedHashSet<>();
+
+  /** Set by the first call of {@link #close}, and completed when that has waited for the tasks. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> firstClose =
+      new AtomicReference<>();
 
   private boolean closing;
 
@@ -87,6 +92,11 @@ final class LockClient implements Locks {
 
   Session session() {
     return session;
+  }
+
+  @Override
+  public KeptLocks keptLocks() {
+    return holds.kept();
   }
 
   @Override
@@ -287,6 +297,10 @@ final class LockClient implements Locks {
   }
 
   private void closed(DrainReport report) {
+    var waiting = firstClose.get();
+    if (waiting == null || waiting.isDone()) {
+      holds.kept().report();
+    }
     closed.complete(report);
     session.futures.end();
     var hook = onShutdown.get();
@@ -298,12 +312,26 @@ final class LockClient implements Locks {
 
   @Override
   public void close() {
+    var own = new CompletableFuture<Void>();
+    var earlier = firstClose.compareAndExchange(null, own);
+    Duration timeout = Session.clamp(session.options.closeTimeout());
+    long startNanos = session.clock.nanos();
     try {
-      Closing.await(this::closeAsync, session.options.closeTimeout());
+      Closing.await(this::closeAsync, timeout);
+      // A later call from a task does not wait, or two tasks could wait for each other.
+      if (earlier == null || !holds.kept().needsCurrentThread()) {
+        Duration left = timeout.minusNanos(session.clock.nanos() - startNanos);
+        holds.kept().await(left, earlier == null ? own : earlier);
+      }
     } catch (TimeoutException e) {
       log.warn("Timed out deleting the lease; it will expire after its TTL");
     } catch (ExecutionException e) {
       throw new IllegalStateException("unexpected failure while closing the lock client", e);
+    } finally {
+      own.complete(null);
+      if (earlier == null) {
+        holds.kept().report();
+      }
     }
   }
 

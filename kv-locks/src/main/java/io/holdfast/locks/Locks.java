@@ -360,6 +360,10 @@ public interface Locks extends AutoCloseable {
    * Closes the client. Pending calls fail, holds end with {@link LossReason.Closed}, and deleting
    * the lease removes them all from the store atomically.
    *
+   * <p>The lock of a running {@link Mutex#whileHeld} task stays taken until the task ends or the
+   * lease expires, and that of a cancelled {@link Mutex#whileHeldAsync} stage until the lease
+   * expires. A warning names such locks. To let tasks finish, call {@link #drain} first.
+   *
    * @return a future that completes when the store confirms the deletion or retries are exhausted
    */
   CompletableFuture<Void> closeAsync();
@@ -367,6 +371,7 @@ public interface Locks extends AutoCloseable {
   /**
    * Closes the client as {@link #closeAsync} does, waiting at most {@link
    * LocksOptions#closeTimeout}, even on an interrupted thread, whose interrupt status stays set.
+   * Within that time, it also waits for running tasks to stop, and hands their locks over.
    * Idempotent.
    */
   @Override

@@ -115,8 +115,8 @@ public final class LocksOptions {
   }
 
   /**
-   * Sets how long closing a client or hold waits for the store. The request then continues in the
-   * background. Defaults to 5 seconds.
+   * Sets how long closing a client or hold waits for the store, and a client for running tasks. The
+   * request then continues in the background. Defaults to 5 seconds.
    *
    * @param longest the timeout, zero or more
    * @return the updated options

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.locks.internal.hold.KeptLocks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,8 +46,13 @@ final class ShutdownDrain {
     CompletableFuture<DrainReport> drained = locks.drainAsync(longest);
     try {
       var report = drained.get(longest.plus(closing).toNanos(), TimeUnit.NANOSECONDS);
+      var left = KeptLocks.unreported(locks, report);
+      if (!left.isEmpty()) {
+        log.warn("These locks were still held when the JVM shut down: {}", left);
+      }
       if (!report.isComplete()) {
-        log.warn("These locks were still held when the JVM shut down: {}", report.left());
+        // The tasks have only now been notified, and may stop at once.
+        locks.close();
       }
     } catch (TimeoutException e) {
       log.warn("Timed out deleting the lease; it will expire after its TTL");

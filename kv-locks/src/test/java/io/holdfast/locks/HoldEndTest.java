@@ -14,6 +14,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class HoldEndTest {
   void shouldKeepOnlyTheLocksOfRunningWorkWhenTheClientCloses() {
     var working = alice.acquire("working");
     world.get(alice.locks.mutex("idle").atLeast(LONG).acquireAsync(LONG));
-    HeldLock.keepOnClose(working);
+    HoldWork.of(working).beginSupervised();
     var afterWork = bob.queue("working");
     var afterIdle = bob.queue("idle");
 
@@ -53,7 +54,7 @@ class HoldEndTest {
 
   @Test
   void shouldFreeTheLockOfWorkThatNeverEndsWhenItsLeaseExpires() {
-    HeldLock.keepOnClose(alice.acquire("a"));
+    HoldWork.of(alice.acquire("a")).beginSupervised();
     var waiting = bob.queue("a");
 
     world.get(alice.locks.closeAsync());

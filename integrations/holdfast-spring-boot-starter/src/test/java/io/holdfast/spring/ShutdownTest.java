@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.election.Elections;
+import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
@@ -16,6 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -119,5 +122,47 @@ class ShutdownTest {
   private static boolean isSharedByTheJdk(Thread thread) {
     return thread.getName().startsWith("ForkJoinPool.common")
         || thread.getName().equals("CompletableFutureDelayScheduler");
+  }
+
+  @Test
+  void shouldLeaveTheParentsLocksOpenWhenAChildContextCloses() throws Exception {
+    try (var parent = Applications.start(Applications.Empty.class, Applications.MEMORY)) {
+      new SpringApplicationBuilder(Applications.Starter.class)
+          .parent(parent)
+          .web(WebApplicationType.NONE)
+          .registerShutdownHook(false)
+          .run()
+          .close();
+
+      try (var held = parent.getBean(Locks.class).mutex("a").tryAcquire().orElseThrow()) {
+        assertTrue(held.held());
+      }
+    }
+  }
+
+  @Test
+  void shouldNameEachLockInOneWarningAfterTheDrainHasTimedOut() throws Exception {
+    try (var log = new CapturedLog()) {
+      try (var context =
+          Applications.start(
+              Applications.Empty.class, Applications.MEMORY, "holdfast.shutdown-timeout=10ms")) {
+        var locks = context.getBean(Locks.class);
+        var started = new CompletableFuture<>();
+        assertTrue(locks.mutex("of-handle").tryAcquire().isPresent());
+        var unused =
+            locks
+                .mutex("of-stage")
+                .whileHeldAsync(
+                    Duration.ofMinutes(1),
+                    held -> {
+                      started.complete(null);
+                      return new CompletableFuture<>();
+                    });
+        started.join();
+      }
+
+      assertEquals(1, log.count("WARN", "of-handle"));
+      assertEquals(1, log.count("WARN", "of-stage"));
+    }
   }
 }

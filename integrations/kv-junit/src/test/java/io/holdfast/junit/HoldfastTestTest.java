@@ -10,6 +10,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -169,6 +170,31 @@ class HoldfastTestTest {
   @Test
   void shouldPassATestWhoseReleasedLockIsInItsMinimumHoldTime() {
     Ran.of(RestingLock.class).shouldHavePassed(1);
+  }
+
+  @HoldfastTest
+  static class ClosedDuringTask {
+    @Test
+    void leaves(KeyValueStore store) {
+      var started = new CompletableFuture<>();
+      try (var locks = Locks.on(store)) {
+        var unused =
+            locks
+                .mutex("a")
+                .whileHeldAsync(
+                    LONG,
+                    held -> {
+                      started.complete(null);
+                      return new CompletableFuture<>();
+                    });
+        started.join();
+      }
+    }
+  }
+
+  @Test
+  void shouldPassATestThatClosesItsClientDuringATask() {
+    Ran.of(ClosedDuringTask.class).shouldHavePassed(1);
   }
 
   @HoldfastTest

@@ -6,11 +6,14 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.locks.internal.namespace.Namespace;
+import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -19,7 +22,7 @@ import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * A ShedLock provider backed by a Holdfast store. Thread-safe; create one per process and close it
- * on shutdown to release any remaining locks.
+ * on shutdown, after a {@link #drain} if tasks can be long.
  *
  * <p>Durations count from when the lock is granted:
  *
@@ -160,6 +163,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
       if (!minimumHoldTimes.begin(held, configuration.getLockAtLeastFor())) {
         return Optional.empty();
       }
+      HoldWork.of(held).begin();
       var hold = new TaskHold(held, minimumHoldTimes, scheduler, configuration.getLockAtMostFor());
       ThreadTasks.add(hold);
       begun = true;
@@ -171,9 +175,30 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
     }
   }
 
-  /** Releases all locks, including those of running tasks. Idempotent; returns in bounded time. */
+  /**
+   * Shuts down gracefully: fails new calls of {@link #lock}, renews the locks of running tasks
+   * until they end, and closes the provider. A task that does not end in time keeps its lock until
+   * it ends or its lease expires.
+   *
+   * @param timeout the maximum time to wait for the tasks
+   * @return the locks that were not unlocked in time
+   * @throws InterruptedException if interrupted while waiting
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is negative
+   */
+  public DrainReport drain(Duration timeout) throws InterruptedException {
+    DrainReport report = locks.drain(timeout);
+    afterClose.run();
+    return report;
+  }
+
+  /**
+   * Stops renewing the locks, and waits at most {@link LocksOptions#closeTimeout} for running
+   * tasks. Each lock stays taken until its task ends or its lease expires, except that the locks
+   * that the calling thread took are released. Idempotent.
+   */
   @Override
   public void close() {
+    ThreadTasks.forEach(hold -> hold.releaseOnClose(minimumHoldTimes));
     locks.close();
     afterClose.run();
   }

@@ -6,6 +6,7 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.hold.HoldWork;
 import java.time.Duration;
 
 /**
@@ -50,6 +51,13 @@ final class TaskHold {
       return held.held();
     } catch (LockLostException lost) {
       return false;
+    }
+  }
+
+  /** Makes the lock a plain handle, if it is from the provider that owns {@code times}. */
+  void releaseOnClose(MinimumHoldTimes times) {
+    if (times == minimumHoldTimes) {
+      HoldWork.of(held).end();
     }
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.shedlock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A per-thread stack of task locks, innermost first. A lock released by another thread is removed
@@ -16,6 +17,11 @@ final class ThreadTasks {
 
   static void add(TaskHold taken) {
     HOLDS.get().push(taken);
+  }
+
+  static void forEach(Consumer<TaskHold> action) {
+    HOLDS.get().forEach(action);
+    forgetUnlocked();
   }
 
   static Optional<TaskHold> innermost() {

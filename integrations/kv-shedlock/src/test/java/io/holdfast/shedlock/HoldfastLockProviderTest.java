@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.locks.Locks;
+import io.holdfast.testkit.Eventually;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 
@@ -125,10 +127,27 @@ class HoldfastLockProviderTest {
   void shouldReleaseImmediatelyWhenTheProviderCloses() {
     // Reported for another library: locks remain after shutdown.
     // https://github.com/lukas-krecan/ShedLock/issues/2047
-    begun(alice, HOUR, NONE);
+    var lock = alice.provider.lock(Fleet.asked(Fleet.LOCK, HOUR, NONE)).orElseThrow();
 
     alice.provider.close();
 
+    assertTrue(bob.mayBegin());
+    lock.unlock();
+  }
+
+  @Test
+  void shouldRenewTheLockOfALongTaskDuringADrain() throws Exception {
+    var lock = begun(alice, HOUR, NONE);
+    var drained = new FutureTask<>(() -> alice.provider.drain(HOUR));
+    var drainer = new Thread(drained);
+    drainer.start();
+    Eventually.until(MINUTE, "the drain waits", () -> drainer.getState() == Thread.State.WAITING);
+
+    fleet.time.advance(MINUTE);
+    assertFalse(bob.mayBegin());
+    lock.unlock();
+
+    assertTrue(drained.get().isComplete());
     assertTrue(bob.mayBegin());
   }
 

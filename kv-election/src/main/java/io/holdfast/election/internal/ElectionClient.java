@@ -6,13 +6,13 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
-import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Implements each election as a mutex whose holder is the leader and whose token is the epoch.
@@ -25,6 +25,7 @@ public final class ElectionClient implements Elections {
   private final Duration closeTimeout;
   private final Candidacies candidacies;
   private final ElectionListener events;
+  private final AtomicBoolean warned = new AtomicBoolean();
 
   public ElectionClient(Locks locks, LocksOptions options) {
     this.locks = locks;
@@ -44,8 +45,16 @@ public final class ElectionClient implements Elections {
       throw new InvalidArgumentException(
           "drain timeout must be zero or more, got " + DurationText.of(longest));
     }
-    var unused = candidacies.closeAsync();
-    return locks.drainAsync(longest).thenApply(DrainReport::isComplete);
+    var resigned = candidacies.closeAsync();
+    return locks
+        .drainAsync(longest)
+        .thenApply(
+            report -> {
+              if (!report.isComplete() && !resigned.isDone() && !longest.isZero()) {
+                warnOfLeader("drain", longest);
+              }
+              return report.isComplete();
+            });
   }
 
   @Override
@@ -53,12 +62,19 @@ public final class ElectionClient implements Elections {
     try {
       Closing.await(candidacies::closeAsync, closeTimeout);
     } catch (ExecutionException | TimeoutException e) {
-      log.warn(
-          "A leader did not resign within the close timeout of {}; its successor is elected when"
-              + " its task returns or its lease expires",
-          DurationText.display(closeTimeout));
+      warnOfLeader("close", closeTimeout);
     }
     locks.close();
     events.closed();
+  }
+
+  private void warnOfLeader(String operation, Duration timeout) {
+    if (!warned.getAndSet(true)) {
+      log.warn(
+          "A leader did not resign within the {} timeout of {}; its successor is elected when"
+              + " its task returns or its lease expires",
+          operation,
+          DurationText.display(timeout));
+    }
   }
 }

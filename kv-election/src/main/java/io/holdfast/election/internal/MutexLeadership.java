@@ -10,7 +10,7 @@ import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
-import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldWork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ public final class MutexLeadership implements Leadership {
 
   /** Keeps a closing client from handing over before the term's work has stopped. */
   void keepUntilResigned() {
-    HeldLock.keepOnClose(held);
+    HoldWork.of(held).beginSupervised();
   }
 
   /** Stops leading locally but keeps the mutex, so that no successor starts yet. */

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.hold.KeptLocks;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +31,9 @@ record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
           locks
               .drainAsync(timeout)
               .get(timeout.plus(closeTimeout).toMillis(), TimeUnit.MILLISECONDS);
-      if (!report.isComplete()) {
-        log.warn("These locks were still held at shutdown: {}", report.left());
+      var left = KeptLocks.unreported(locks, report);
+      if (!left.isEmpty()) {
+        log.warn("These locks were still held at shutdown: {}", left);
       }
     } catch (TimeoutException e) {
       log.warn("Timed out releasing the locks; they will expire with their lease", e);

@@ -29,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -404,6 +405,7 @@ class BeanLifecycleTest {
   /** Tries the task's lock where a real executor would wait for the task. */
   static class WaitingExecutor implements Executor, DisposableBean {
     Mutex rival;
+    SimpleLock task;
     boolean lockWasKept;
 
     @Override
@@ -414,6 +416,7 @@ class BeanLifecycleTest {
     @Override
     public void destroy() throws Exception {
       lockWasKept = rival.tryAcquire().isEmpty();
+      task.unlock();
     }
   }
 
@@ -459,6 +462,7 @@ class BeanLifecycleTest {
         var lock = new FutureTask<>(() -> context.getBean(LockProvider.class).lock(task));
         new Thread(lock).start();
         assertTrue(lock.get().isPresent());
+        executor.task = lock.get().get();
       }
       assertTrue(executor.lockWasKept);
       assertTrue(executor.rival.tryAcquire().isPresent());

@@ -66,6 +66,10 @@ enum Recipe {
     return this == LATCH || this == BARRIER;
   }
 
+  boolean isSection() {
+    return name().endsWith("_SECTION");
+  }
+
   /** Returns whether work that fails keeps its hold, and runs again. */
   boolean retries() {
     return this == JOBS || this == SPREAD_JOBS || this == PARTITION;

@@ -1,5 +1,6 @@
 package io.holdfast.junit.stop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Entry;
@@ -104,12 +105,24 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
         call.end(StopScenario::cancel);
       }
       arrival[0].cancel(true);
+      if (recipe.isSection()
+          && granted.isDone()
+          && (stop == Stop.CLOSE || stop == Stop.INTERRUPTED_CLOSE)) {
+        endKeptLease(shared);
+      }
 
       Eventually.until(BOUND, "nothing remains in the store", () -> owned(shared).isEmpty());
       serveNext(other);
     } finally {
       disconnect.run();
     }
+  }
+
+  /** A cancelled stage keeps its lock until the lease ends, which this brings forward. */
+  private void endKeptLease(KeyValueStore store) throws InterruptedException {
+    List<Entry> kept = owned(store);
+    assertEquals(1, kept.size(), "the keys of a cancelled stage");
+    store.bucket(bucket()).delete(kept.get(0).owner().orElseThrow().key());
   }
 
   private Recipe.Call start(Client caller, CompletableFuture<Void> granted) {

@@ -2,8 +2,9 @@ package io.holdfast.shedlock.spring;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.shedlock.HoldfastLockProvider;
-import net.javacrumbs.shedlock.core.LockProvider;
+import java.time.Duration;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -11,7 +12,12 @@ import org.springframework.context.annotation.Configuration;
 @EnableSchedulerLock(defaultLockAtMostFor = "10m")
 class LockConfig {
   @Bean
-  LockProvider lockProvider(KeyValueStore store) {
+  HoldfastLockProvider lockProvider(KeyValueStore store) {
     return HoldfastLockProvider.on(store);
+  }
+
+  @Bean
+  DisposableBean lockDrain(HoldfastLockProvider provider) {
+    return () -> provider.drain(Duration.ofSeconds(20));
   }
 }

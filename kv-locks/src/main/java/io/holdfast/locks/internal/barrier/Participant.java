@@ -97,6 +97,7 @@ final class Participant implements LeaseListener {
   }
 
   void start() {
+    session.cleanups.begin(this);
     lease.add(this);
     refresh();
   }
@@ -336,6 +337,7 @@ final class Participant implements LeaseListener {
     requests.end();
     lease.remove(this);
     watcher.end();
+    session.cleanups.end(this);
     listener.idle();
   }
 }

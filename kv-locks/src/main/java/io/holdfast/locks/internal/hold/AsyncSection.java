@@ -50,6 +50,8 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
                 result.completeExceptionally(Waiting.causeOf(error));
               } else if (result.isDone()) {
                 Acquirer.releaseUnclaimed(held);
+              } else if (!HoldWork.of(held).tryBegin()) {
+                result.completeExceptionally(HoldWork.of(held).notStarted());
               } else {
                 enter(held);
               }
@@ -58,6 +60,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
 
   private void enter(H held) {
     CompletionStage<T> stage = start(held);
+    HoldWork.of(held).continueAsStage();
     var unusedRelease =
         Futures.printable(stage)
             .whenComplete(
@@ -86,6 +89,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
   }
 
   private void exit(H held, T value, @Nullable Throwable error) {
+    HoldWork.of(held).stageEnded(error);
     Throwable failure = failure(held, error == null ? null : Waiting.causeOf(error));
     // A rejected release is retried until the lease ends, and does not undo the task's work.
     var unused =

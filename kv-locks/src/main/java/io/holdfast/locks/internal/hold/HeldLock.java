@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
   private static final Log log = Log.of(HeldLock.class);
 
+  final HoldWork work = new HoldWork(this);
+
   private final HoldRegistry registry;
   private final Session session;
   private final SessionLease lease;
@@ -60,7 +62,6 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private Scheduler.Cancellation end = () -> {};
   private boolean lossPublished;
   private volatile @Nullable LossRecord loss;
-  private volatile boolean keptOnClose;
   private volatile boolean dismissed;
 
   private HeldLock(
@@ -349,17 +350,14 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   private void beginRelease(Executor mailbox) {
     HoldState before = phase.release();
+    work.end();
     if (before == null) {
-      keptOnClose = false;
       callbacks.publish(new HoldState.Released());
       mailbox.execute(this::releaseEntry);
     } else if (before instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
-      if (lost.reason() instanceof LossReason.TimeUp) {
+      if (lost.reason() instanceof LossReason.TimeUp && !work.isRunning()) {
         mailbox.execute(() -> stopped(lost.reason()));
-      } else if (keptOnClose) {
-        keptOnClose = false;
-        mailbox.execute(this::releaseIfAbandoned);
       }
     }
   }
@@ -368,16 +366,6 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private void stopped(LossReason timeUp) {
     lost(timeUp);
     releaseExpired();
-  }
-
-  /**
-   * Declares that work runs under a hold until it is released. If the client closes before that,
-   * the lock is not handed over until the release or the expiry of its lease.
-   */
-  public static void keepOnClose(Hold hold) {
-    if (hold instanceof HeldLock own) {
-      own.keptOnClose = true;
-    }
   }
 
   /** Makes {@link #held} false for work that must end. The lock stays taken until its release. */
@@ -398,18 +386,13 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
         : CompletableFuture.completedFuture(null);
   }
 
-  boolean isKept() {
-    return keptOnClose;
+  /** Returns whether this thread runs the work, or a listener that delays its notification. */
+  boolean needsCurrentThread() {
+    return work.isRunning() && (work.isOnCurrentThread() || callbacks.isCurrentThread());
   }
 
   SessionLease lease() {
     return lease;
-  }
-
-  private void releaseIfAbandoned() {
-    if (lease.isAbandoned()) {
-      releaseExpired();
-    }
   }
 
   /** Releases the entry, which would otherwise last as long as its abandoned lease. */
@@ -464,7 +447,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   @Override
   public void close() {
     release(session::runUrgent);
-    HoldWaits.awaitQuietly(() -> released, name(), session.options.closeTimeout());
+    var freed = registry.kept().handedOver(this).thenCompose(done -> released);
+    HoldWaits.awaitQuietly(() -> freed, name(), session.options.closeTimeout());
   }
 
   @Override

@@ -15,11 +15,13 @@ public final class HoldRegistry {
   private final Set<HeldLock> holds = new LinkedHashSet<>();
   private final ThreadHolds threadHolds = new ThreadHolds();
   private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
+  private final KeptLocks kept;
   private volatile Admission admission;
   private @Nullable Runnable onEmpty;
 
   public HoldRegistry(Session session) {
     this.session = session;
+    this.kept = new KeptLocks(session);
     this.admission = new Admission(session);
   }
 
@@ -29,6 +31,10 @@ public final class HoldRegistry {
 
   public Session session() {
     return session;
+  }
+
+  public KeptLocks kept() {
+    return kept;
   }
 
   public ThreadHolds threadHolds() {
@@ -50,19 +56,23 @@ public final class HoldRegistry {
   }
 
   /**
-   * Ends the client's leases and with them all holds. A lease with a {@linkplain
-   * HeldLock#keepOnClose hold whose work is still running} is left to expire instead of being
-   * deleted, so its other holds are released one by one.
+   * Ends the client's leases and with them all holds. A lease with {@linkplain HoldWork running
+   * work} stays in the store, so its other keys are removed one by one.
    */
   public CompletableFuture<Void> closeLeases() {
-    var active = all();
-    active.stream().filter(HeldLock::isKept).forEach(kept -> kept.lease().abandon());
     var ending = new ArrayList<CompletableFuture<?>>();
+    // First, so that no more work begins. Only a later mailbox task deletes the leases.
     ending.add(session.close());
-    for (HeldLock held : active) {
-      if (held.lease().isAbandoned() && !held.isKept()) {
+    var working = new LinkedHashSet<>(holds);
+    working.removeIf(held -> !held.work.isRunning());
+    kept.keep(working);
+    for (HeldLock held : all()) {
+      if (held.lease().isAbandoned() && !working.contains(held)) {
         ending.add(held.releaseAbandoned());
       }
+    }
+    if (!working.isEmpty()) {
+      ending.add(session.finishCleanups());
     }
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
   }

@@ -62,7 +62,7 @@ final class Release {
     this.lease = lease;
     this.revision = revision;
     this.ended = ended;
-    this.done = done;
+    this.done = done.andThen(outcome -> session.cleanups.end(this));
     this.backoff = session.backoff();
     this.step = keys::release;
     this.extraPermitsMayRemain = !keys.extraPermits().isEmpty();
@@ -85,6 +85,7 @@ final class Release {
 
   /** Sends one write that hands the lock to the first waiter or frees it. */
   void begin() {
+    session.cleanups.begin(this);
     session.windows.releases().submit(keys.name(), this::send);
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers a hold's current state and each change to its listeners, in order. They run in a
@@ -37,6 +38,8 @@ public final class StateCallbacks {
 
   /** Guarded by the lock. */
   private HoldState state = new HoldState.Held();
+
+  private volatile @Nullable Thread thread;
 
   /**
    * Creates the callbacks of one hold.
@@ -101,8 +104,18 @@ public final class StateCallbacks {
 
   private void runDue() {
     for (Runnable next = due.poll(); next != null; next = due.poll()) {
-      next.run();
+      thread = Thread.currentThread();
+      try {
+        next.run();
+      } finally {
+        thread = null;
+      }
     }
+  }
+
+  /** Returns whether the calling thread is running a listener. */
+  boolean isCurrentThread() {
+    return thread == Thread.currentThread();
   }
 
   public void onLost(Consumer<LossReason> listener) {

@@ -6,8 +6,10 @@ import io.holdfast.locks.GuardedTask;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.hold.HoldWaits;
+import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ public final class GuardedSection {
 
   public <T extends @Nullable Object, X extends Exception> T run(GuardedTask<T, X> task)
       throws X, InterruptedException {
+    HoldWork.of(held).begin();
     execution.enter();
     held.onLost(reason -> execution.stop());
     T result;
@@ -56,6 +59,9 @@ public final class GuardedSection {
   }
 
   private void logOverrun(Throwable stack) {
+    if (held.state() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.Closed) {
+      return; // The client keeps the lock, and reports the task itself.
+    }
     log.error(
         "Lock '{}' was lost, but its task is still running; only token {} protects its writes",
         held.name(),

@@ -38,6 +38,9 @@ final class LeaseEnd {
   /** Completes when the lease is deleted or left to expire, with whether it was still alive. */
   final CompletableFuture<Boolean> gone = new CompletableFuture<>();
 
+  /** Completes when the first request to delete the lease has succeeded or failed. */
+  final CompletableFuture<Void> attempted = new CompletableFuture<>();
+
   Policy policy = Policy.DELETE;
 
   /** Why the lease could not be deleted. */
@@ -106,8 +109,12 @@ final class LeaseEnd {
   private void send(Backoff backoff, int attempt, boolean uncertain) {
     session.requestUrgent(
         deletion,
-        alive -> gone.complete(alive || uncertain),
+        alive -> {
+          attempted.complete(null);
+          gone.complete(alive || uncertain);
+        },
         error -> {
+          attempted.complete(null);
           if (Session.isRetryable(error) && attempt < MAX_DELETE_ATTEMPTS) {
             boolean sent = uncertain || error instanceof IndeterminateException;
             session.afterUrgent(backoff.next(), () -> send(backoff, attempt + 1, sent));

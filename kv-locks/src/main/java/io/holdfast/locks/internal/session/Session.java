@@ -77,6 +77,8 @@ public final class Session implements Supervisor.Client {
   public volatile RequestWindows windows;
   public volatile TicketRemovals removals = new TicketRemovals(this);
 
+  public volatile Cleanups cleanups = new Cleanups();
+
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
   final LateRenewalWarning lateWarning;
@@ -146,6 +148,7 @@ public final class Session implements Supervisor.Client {
     latchWaiters = new LocalQueues();
     windows = new RequestWindows(options, this::failed);
     removals = new TicketRemovals(this);
+    cleanups = new Cleanups();
     onRecovery.accept(reason);
     var error =
         new IndeterminateException(
@@ -350,6 +353,13 @@ public final class Session implements Supervisor.Client {
       }
     }
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Completes when the cleanups have ended, or the lease's expiry has made them needless. */
+  public CompletableFuture<Void> finishCleanups() {
+    var finished = cleanups.finish();
+    var expiry = after(options.leaseTtl(), () -> finished.complete(null));
+    return finished.thenRun(expiry::cancel);
   }
 
   /** Sends a request and handles the reply in the mailbox. */

@@ -476,9 +476,15 @@ public final class SessionLease {
     return end.failure;
   }
 
-  /** Makes the next {@link #close} stop the renewals and leave the lease to expire. */
+  /** Leaves a lease that this mailbox task has closed to expire, instead of deleting it. */
   public void abandon() {
     end.policy = LeaseEnd.Policy.EXPIRE;
+  }
+
+  /** Deletes an abandoned lease. Awaits no retry, because a closed client may have no timer. */
+  public CompletableFuture<Void> deleteAbandoned() {
+    end.delete();
+    return end.attempted;
   }
 
   /** Leaves the lease in the store after its local deadline, until {@link #close} or its expiry. */

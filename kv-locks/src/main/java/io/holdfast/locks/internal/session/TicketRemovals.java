@@ -51,6 +51,7 @@ public final class TicketRemovals {
 
   /** Starts a removal on the lock {@code name}. */
   public void add(String name, Removal removal) {
+    session.cleanups.begin(removal);
     Batch waiting = open.get(name);
     if (waiting != null && waiting.hasRoomFor(removal)) {
       waiting.add(removal);
@@ -60,6 +61,11 @@ public final class TicketRemovals {
       open.put(name, batch);
       batch.submit();
     }
+  }
+
+  private void finish(Removal removal, Map<KeyRange, RangeResult> found) {
+    removal.done().accept(found);
+    session.cleanups.end(removal);
   }
 
   private final class Batch {
@@ -89,8 +95,10 @@ public final class TicketRemovals {
 
     private void send(FairLimiter.Permit permit) {
       open.remove(name, this);
-      // Closing removes all tickets of the lease in one write.
-      drop(removal -> removal.term().ended() instanceof LossReason.Closed);
+      if (!session.cleanups.isFinishing()) {
+        // Deleting the lease removes all its tickets in one write.
+        drop(removal -> removal.term().ended() instanceof LossReason.Closed);
+      }
       if (removals.isEmpty()) {
         permit.release();
       } else if (deleted) {
@@ -125,7 +133,7 @@ public final class TicketRemovals {
             for (int i = 0; i < asked.size(); i++) {
               found.put(asked.get(i), reply.items().get(i));
             }
-            removals.forEach(removal -> removal.done().accept(found));
+            removals.forEach(removal -> finish(removal, found));
           },
           error -> retry(permit, error));
     }
@@ -141,7 +149,7 @@ public final class TicketRemovals {
     private void drop(Predicate<Removal> needless) {
       var dropped = new ArrayList<Removal>();
       removals.removeIf(removal -> needless.test(removal) && dropped.add(removal));
-      dropped.forEach(removal -> removal.done().accept(Map.of()));
+      dropped.forEach(removal -> finish(removal, Map.of()));
     }
   }
 }

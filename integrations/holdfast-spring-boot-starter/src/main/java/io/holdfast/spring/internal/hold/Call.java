@@ -7,10 +7,12 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.locks.internal.hold.HoldWork;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -164,9 +166,12 @@ public final class Call {
     var result = new CompletableFuture<@Nullable Object>();
     var ended = new CompletableFuture<Void>();
     workEnded = ended;
+    Optional<HoldWork> guarded = Optional.ofNullable(hold()).map(HoldWork::of);
+    guarded.ifPresent(HoldWork::continueAsStage);
     var certain = ending.handle((value, error) -> grant().whenCertain()).thenCompose(each -> each);
     BiConsumer<@Nullable Object, @Nullable Throwable> exit =
         (value, error) -> {
+          guarded.ifPresent(each -> each.stageEnded(error));
           ended.complete(null);
           Throwable failure = error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
           // A rejected release is retried until the lease ends, and does not undo the work.

@@ -9,6 +9,7 @@ import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.locks.internal.rows.FenceRows;
 import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.schedule.internal.model.RunAuthority.Basis;
@@ -76,6 +77,8 @@ public final class Grant {
 
   /** Takes over an annotation's hold. */
   public static Grant owning(Hold hold, Key key) {
+    // If the client has closed, the check before the method fails.
+    var unused = HoldWork.of(hold).tryBegin();
     var grant = new Grant(hold, key);
     OWNED.put(hold, grant);
     return grant;

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.CurrentCall;
@@ -136,6 +137,7 @@ final class LockInterceptor implements MethodInterceptor {
 
   private static CompletionStage<?> start(Call call, MethodInvocation invocation) {
     try {
+      HoldWork.of(call.requireHold()).begin();
       return (CompletionStage<?>)
           Objects.requireNonNull(CurrentCall.proceed(call, invocation), "the method returned null");
     } catch (Throwable thrown) {

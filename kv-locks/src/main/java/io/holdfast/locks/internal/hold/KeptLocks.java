@@ -1,0 +1,126 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.internal.AbandonedLeases;
+import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/**
+ * The locks that a closed client keeps for {@linkplain HoldWork running work}. Each is handed over
+ * when its work stops, or else expires with its lease. Thread-safe, except for {@link #keep}.
+ */
+public final class KeptLocks {
+  private static final Log log = Log.of(Locks.class);
+  private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
+
+  /** A lock client that keeps locks. */
+  public interface Owner {
+    KeptLocks keptLocks();
+  }
+
+  private final Session session;
+
+  /** The number of kept locks of each lease. Confined to the session's mailbox. */
+  private final Map<SessionLease, Integer> counts = new HashMap<>();
+
+  /** The hand-over of each task's lock. */
+  private volatile Map<HeldLock, CompletableFuture<?>> tasks = Map.of();
+
+  private volatile List<String> reported = List.of();
+
+  KeptLocks(Session session) {
+    this.session = session;
+  }
+
+  /** Returns the holds of a drain that the client's own warning has not named. */
+  public static List<DrainReport.Left> unreported(Locks locks, DrainReport report) {
+    List<String> named = locks instanceof Owner own ? own.keptLocks().reported : List.of();
+    return report.left().stream().filter(left -> !named.contains(left.lock())).toList();
+  }
+
+  /** Keeps the locks. Called in the mailbox task that closes the session. */
+  void keep(Iterable<HeldLock> working) {
+    var handOvers = new HashMap<HeldLock, CompletableFuture<?>>();
+    for (HeldLock held : working) {
+      held.lease().abandon();
+      counts.merge(held.lease(), 1, Integer::sum);
+      var handOver =
+          held.work.stopped.thenComposeAsync(
+              stopped -> stopped ? handOver(held) : DONE, session::postUrgent);
+      if (held.work.isTask()) {
+        handOvers.put(held, handOver);
+        AbandonedLeases.add(held.owner());
+      }
+    }
+    tasks = Map.copyOf(handOvers);
+  }
+
+  private CompletableFuture<Void> handOver(HeldLock held) {
+    boolean last = counts.merge(held.lease(), -1, Integer::sum) == 0;
+    return last
+        ? held.lease().deleteAbandoned()
+        : held.releaseAbandoned().thenAccept(outcome -> {});
+  }
+
+  /** Returns the hand-over of a task's lock, or a completed future if the lock was not kept. */
+  CompletableFuture<?> handedOver(HeldLock held) {
+    return tasks.getOrDefault(held, DONE);
+  }
+
+  /** Returns whether a running task cannot stop while this thread waits. */
+  public boolean needsCurrentThread() {
+    return tasks.keySet().stream().anyMatch(HeldLock::needsCurrentThread);
+  }
+
+  /**
+   * Waits until the tasks have stopped and their locks are handed over, or {@code limit} completes.
+   */
+  public void await(Duration timeout, CompletableFuture<?> limit) {
+    var handOvers =
+        tasks.keySet().stream()
+            .filter(Predicate.not(HeldLock::needsCurrentThread))
+            .map(this::handedOver)
+            .toArray(CompletableFuture<?>[]::new);
+    // After one TTL, nothing is left to hand over.
+    Duration ttl = session.options.leaseTtl();
+    try {
+      Closing.await(
+          () -> CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), limit),
+          timeout.compareTo(ttl) < 0 ? timeout : ttl);
+    } catch (TimeoutException | ExecutionException e) {
+      log.debug("Not all locks were handed over; they will expire with their lease", e);
+    }
+  }
+
+  /** Warns once of the tasks that may still be running. */
+  public synchronized void report() {
+    List<String> names =
+        tasks.keySet().stream()
+            .filter(held -> held.work.isRunning())
+            .map(HeldLock::name)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!names.isEmpty() && reported.isEmpty()) {
+      reported = names;
+      log.warn(
+          "The lock client has closed, but work may still run under the locks {}. Another client"
+              + " can take them when their lease expires, within {}. To let work finish, call"
+              + " drain before close, with a timeout that is long enough",
+          names,
+          DurationText.display(session.options.leaseTtl()));
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.holdfast.locks;
+
+import static io.holdfast.locks.LockWorld.LONG;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.locks.internal.hold.AsyncSection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** What a client leaves in the store when it closes during a task, in virtual time. */
+class CloseDuringWorkTest {
+  private final LockWorld world = new LockWorld(7);
+  private final LockWorld.Peer alice = world.peer("alice");
+  private final LockWorld.Peer bob = world.peer("bob");
+  private final CompletableFuture<Void> work = new CompletableFuture<>();
+
+  private void start(Mutex mutex, CompletionStage<Void> stage) {
+    var started = new CompletableFuture<>();
+    var unused =
+        mutex.whileHeldAsync(
+            LONG,
+            held -> {
+              started.complete(null);
+              return stage;
+            });
+    world.get(started);
+  }
+
+  @Test
+  void shouldKeepTheLockOfACancelledStageUntilTheLeaseExpires() {
+    start(alice.locks.mutex("a"), work);
+    var rival = bob.queue("a");
+
+    world.get(alice.locks.closeAsync());
+
+    assertFalse(world.time.runUntil(rival::isDone, ofMillis(9900)));
+    assertTrue(work.isCancelled());
+    assertTrue(world.time.runUntil(rival::isDone, ofSeconds(1)));
+  }
+
+  @Test
+  void shouldKeepTheMarginAfterCancellingAStageAtItsMaximumTime() {
+    start(alice.locks.mutex("a").atMost(ofSeconds(2)), work);
+    var rival = bob.queue("a");
+
+    assertTrue(world.time.runUntil(work::isCancelled, ofSeconds(3)));
+
+    assertFalse(world.time.runUntil(rival::isDone, ofMillis(990)));
+    assertTrue(world.time.runUntil(rival::isDone, ofMillis(20)));
+  }
+
+  @Test
+  void shouldHandEachLockOverWhenItsOwnTaskStops() {
+    var slower = new CompletableFuture<Void>();
+    start(alice.locks.mutex("a").atLeast(LONG), work.minimalCompletionStage());
+    start(alice.locks.mutex("b"), slower.minimalCompletionStage());
+    world.get(alice.locks.closeAsync());
+
+    work.complete(null);
+    world.settle();
+    assertEquals(List.of("lock.b"), world.keys("lock.>"));
+
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    slower.complete(null);
+    world.time.advance(ofSeconds(1));
+    assertEquals(List.of(), world.keys(">"));
+  }
+
+  @Test
+  void shouldRemoveHandlesAndTicketsBeforeTheCloseCompletes() {
+    alice.link.delay(ofMillis(20));
+    start(alice.locks.mutex("a"), work);
+    alice.acquire("plain");
+    bob.acquire("busy");
+    for (int i = 0; i < 12; i++) {
+      var unusedBehindOwn = alice.ask("plain");
+      var unusedBehindOther = alice.ask("busy");
+    }
+    world.time.advance(ofSeconds(1));
+
+    world.get(alice.locks.closeAsync().thenRun(alice.link::cut));
+
+    assertEquals(List.of(), world.keys("queue.>"));
+    assertEquals(List.of("lock.a", "lock.busy"), world.keys("lock.>"));
+  }
+
+  @Test
+  void shouldBreakABarrierBeforeTheCloseCompletes() {
+    alice.link.delay(ofMillis(20));
+    start(alice.locks.mutex("a"), work);
+    var unused = alice.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
+    var other = bob.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
+    world.time.advance(ofSeconds(1));
+
+    world.get(alice.locks.closeAsync().thenRun(alice.link::cut));
+
+    assertTrue(world.time.runUntil(other::isDone, ofMillis(100)));
+    assertInstanceOf(BarrierBrokenException.class, world.failure(other));
+  }
+
+  @Test
+  void shouldNotStartATaskWhoseGrantArrivesAfterTheClose() {
+    var grant = CompletableFuture.completedFuture(alice.acquire("a"));
+    world.get(alice.locks.closeAsync());
+
+    var result =
+        AsyncSection.run(
+            () -> grant, held -> CompletableFuture.completedFuture(work.complete(null)));
+
+    var lost = assertInstanceOf(LockLostException.class, world.failure(result));
+    assertEquals(LockLostException.Outcome.NOT_COMMITTED, lost.outcome());
+    assertFalse(work.isDone());
+    assertEquals(List.of(), world.keys(">"));
+  }
+}

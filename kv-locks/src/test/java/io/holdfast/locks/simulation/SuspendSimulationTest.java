@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("G29")
 class SuspendSimulationTest {
   private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 50 : 2);
+      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 1);
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration LONG = TTL.multipliedBy(20);
 

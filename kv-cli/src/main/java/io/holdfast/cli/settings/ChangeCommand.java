@@ -6,6 +6,7 @@ import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
+import java.util.HashSet;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,6 +53,17 @@ abstract class ChangeCommand extends BucketCommand {
   /** Returns whether the arguments write or delete {@code key}. */
   final boolean changes(String key) {
     return unset.contains(key) || written.stream().anyMatch(each -> key(each).equals(key));
+  }
+
+  /** Names the stored keys that hide the written settings or mix with them. */
+  final void noteOverlap(Bucket bucket) throws InterruptedException {
+    List<String> keys = written.stream().map(ChangeCommand::key).toList();
+    if (!keys.isEmpty()) {
+      var kept = new HashSet<>(ConfigWriter.on(bucket).snapshot().keys());
+      keys.forEach(kept::remove);
+      unset.forEach(kept::remove);
+      OverlapNote.ofArguments(keys).print(err(), kept.stream());
+    }
   }
 
   private static String key(String assignment) {

@@ -107,14 +107,21 @@ final class ImportCommand extends BucketCommand {
     if (!change.isEmpty()) {
       checkLimits(bucket, edit, change);
     }
-    StagedWarning.beforeWrite(
-        err(), bucket, key -> settings.containsKey(key) || (replace && key.startsWith(prefix())));
+    StagedWarning.beforeWrite(err(), bucket, this::changes);
     long revision =
         dryRun || change.isEmpty() ? now.revision() : edit.onlyAt(now.revision()).commit();
+    OverlapNote.ofFile(settings.keySet())
+        .print(err(), now.keys().stream().filter(key -> !changes(key)));
+    MapOrderNote.print(err(), settings.keySet());
     note("${...} is stored as written and not resolved", value -> value.contains("${"));
     note("the quotes are part of the value", value -> value.matches("(['\"]).*\\1"));
     difference.print(out(), json(), change, revision);
     return ExitCode.DONE;
+  }
+
+  /** Returns whether the import sets or deletes {@code key}. */
+  private boolean changes(String key) {
+    return settings.containsKey(key) || (replace && key.startsWith(prefix()));
   }
 
   private ConfigEdit edit(ConfigWriter writer, ConfigSnapshot now) {

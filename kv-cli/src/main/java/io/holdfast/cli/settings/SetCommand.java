@@ -28,6 +28,7 @@ final class SetCommand extends ChangeCommand {
   protected int with(Bucket bucket) throws Exception {
     ConfigEdit edit = edit(bucket);
     ConfigDiff change = edit.preview();
+    noteOverlap(bucket);
     boolean hidden = StagedWarning.beforeWrite(err(), bucket, this::changes);
     // Setting a staged key back to its stored value is a newer change, which a promotion must see.
     long revision = change.isEmpty() && !hidden ? change.to() : edit.commit();

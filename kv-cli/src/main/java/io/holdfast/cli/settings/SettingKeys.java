@@ -57,6 +57,11 @@ final class SettingKeys {
     return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
   }
 
+  /** Like {@link #relaxed}, for a key that may be spelled with brackets. */
+  static String canonical(String key) {
+    return relaxed(withoutBrackets(key)).replace(".[", "[");
+  }
+
   private static SortedMap<String, String> flatten(List<Assignment> assignments) {
     var settings = new TreeMap<String, Assignment>();
     var lists = new TreeMap<String, SortedMap<Integer, Assignment>>();

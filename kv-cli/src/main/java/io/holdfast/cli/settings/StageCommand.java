@@ -73,6 +73,7 @@ final class StageCommand extends ChangeCommand {
     } else {
       ConfigEdit edit = edit(bucket);
       ConfigDiff change = edit.preview();
+      noteOverlap(bucket);
       Audience audience = audience(EVERYONE);
       print(change, rollout.stage(edit, audience), audience);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.CommandsOnAServer;
@@ -74,6 +75,35 @@ class ConfigCommandTest {
     assertEquals("mail.host=a\nmail.old=b\nmailer=c\n", config.done("get", "app"));
     config.done("import", "app", json, "--under", "mail", "--replace");
     assertEquals("mail.host=a\nmail.port=25\nmailer=c\n", config.done("get", "app"));
+  }
+
+  @Test
+  void shouldNameAStoredKeyThatHidesAWriteAndKeepIt() throws Exception {
+    config.done("set", "app", "my-mail.port=25");
+    String yaml = file("mail.yaml", "port: 587");
+
+    for (String[] command :
+        new String[][] {
+          {"import", "app", yaml, "--under", "myMail", "--dry-run"},
+          {"import", "app", yaml, "--under", "myMail", "--replace"},
+          {"set", "app", "myMail.port=587"},
+          {"stage", "app", "myMail.port=465"}
+        }) {
+      assertFalse(config.done(command).contains("my-mail"));
+      assertTrue(config.errors().contains("mix with them: my-mail.port\n"), config.errors());
+    }
+
+    assertEquals("my-mail.port=25\nmyMail.port=587\n", config.done("get", "app"));
+    config.done("drop", "app");
+    config.done("set", "app", "myMail.port=1", "--unset", "my-mail.port");
+    assertEquals("", config.errors());
+  }
+
+  @Test
+  void shouldNoteThatImportedPatternsLoseTheirOrder() throws Exception {
+    config.done("import", "app", file("a.yaml", "paths: {'[/admin/**]': staff, '[/**]': all}"));
+
+    assertTrue(config.errors().contains("order of the patterns in 'paths'"), config.errors());
   }
 
   @Test

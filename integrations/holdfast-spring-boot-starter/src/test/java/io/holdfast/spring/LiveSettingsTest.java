@@ -614,6 +614,29 @@ class LiveSettingsTest {
   }
 
   @Test
+  void shouldStartWithMistypedLevelsWarnAndApplyTheValidOnes() throws Exception {
+    Logger valid = Logger.getLogger("shop.valid");
+    Logger typo = Logger.getLogger("shop.typo");
+    writer
+        .edit()
+        .put("verbosity", "debug")
+        .put("logging.level.shop.valid", "${verbosity}")
+        .put("logging.level.shop.typo", "warning")
+        .put("logging.level[shop.bracketed]", "${undefined}")
+        .commit();
+    try (var log = new CapturedLog();
+        var context = start(Mailing.class, "logging.level.shop.typo=error")) {
+      assertEquals(Level.FINE, valid.getLevel());
+      assertEquals(Level.SEVERE, typo.getLevel());
+      assertEquals("warning", context.getEnvironment().getProperty("logging.level.shop.typo"));
+      Applications.await("the warnings", () -> log.count("Cannot apply 'logging.level") == 2);
+
+      writer.edit().put("logging.level.shop.typo", "warn").commit();
+      Applications.await("the correction", () -> Level.WARNING.equals(typo.getLevel()));
+    }
+  }
+
+  @Test
   void shouldRestoreALevelAfterAMistypedOne() throws Exception {
     Logger logger = Logger.getLogger("shop.mistyped");
     try (var context = start(Mailing.class)) {

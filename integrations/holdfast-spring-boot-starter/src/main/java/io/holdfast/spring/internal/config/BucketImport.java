@@ -26,6 +26,7 @@ final class BucketImport extends PropertySource.StubPropertySource {
 
   final String bucket;
   final boolean optional;
+  final InvalidLevels invalidLevels = new InvalidLevels();
 
   BucketImport(String bucket, boolean optional) {
     super(MARKER + bucket);

@@ -54,6 +54,7 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
         imported.apply(BucketImport.valuesOf(view.snapshot()), environment.getPropertySources());
       }
     }
+    BucketImport.in(environment).forEach(each -> each.invalidLevels.withhold(each, environment));
   }
 
   static ConfigOptions withLocalCopy(

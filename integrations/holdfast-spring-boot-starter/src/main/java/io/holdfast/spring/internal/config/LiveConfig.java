@@ -94,6 +94,7 @@ public final class LiveConfig
     }
     var environment = context.getEnvironment();
     for (BucketImport imported : imports) {
+      imported.invalidLevels.restore(imported, environment);
       if (!imported.isApplied(environment)) {
         if (embedded) {
           create(imported.bucket);

@@ -5,9 +5,14 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.Sender;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -64,6 +69,19 @@ final class Batch {
     return new Batch(term, picked, picked.stream().mapToLong(Submission::bytes).sum());
   }
 
+  /** Returns the commands that are not vital, and all that follow one of them in its chain. */
+  Set<Submission> refusedByAFullDisk() {
+    Set<Submission> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+    var broken = new HashSet<Sender>();
+    for (Submission each : submissions) {
+      if (!each.isVital() || (each.sender().isChain() && broken.contains(each.sender()))) {
+        refused.add(each);
+        broken.add(each.sender());
+      }
+    }
+    return refused;
+  }
+
   void complete(List<Outcome> outcomes) {
     for (int i = 0; i < submissions.size(); i++) {
       submissions.get(i).answer().complete(outcomes.get(i));
@@ -88,13 +106,22 @@ final class Batch {
 
   /** Fails all commands as indeterminate (guarantee G6). */
   void failUnknown(HoldfastException cause) {
+    fail(() -> unknown(String.valueOf(cause.getMessage()), cause));
+  }
+
+  static IndeterminateException unknown(String reason, Throwable cause) {
+    return new IndeterminateException(
+        "it is not known whether the write took effect: "
+            + reason
+            + "; read the key before retrying",
+        cause);
+  }
+
+  void failOverdue() {
     fail(
         () ->
-            new IndeterminateException(
-                "it is not known whether the write took effect: "
-                    + cause.getMessage()
-                    + "; read the key before retrying",
-                cause));
+            new UnavailableException(
+                "nothing was written: timed out waiting for a leader or its disk; try again"));
   }
 
   /** Creates an exception per caller, because blocking calls attach their stack traces. */

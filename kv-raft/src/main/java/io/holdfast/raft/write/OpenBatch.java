@@ -1,5 +1,6 @@
 package io.holdfast.raft.write;
 
+import io.holdfast.kv.log.Sender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,8 +81,18 @@ final class OpenBatch {
     return removed(0, taken);
   }
 
-  /** Removes and returns the submissions that match. */
-  Batch takeAll(Predicate<Submission> which) {
+  /** Breaks the chains of {@code failed}, and removes and returns their queued submissions. */
+  Batch takeDependent(Batch failed) {
+    var broken = new HashSet<Sender>();
+    for (Submission each : failed.submissions()) {
+      if (each.sender().isChain() && broken.add(each.sender())) {
+        each.sender().failed(false);
+      }
+    }
+    return broken.isEmpty() ? Batch.EMPTY : takeAll(each -> broken.contains(each.sender()));
+  }
+
+  private Batch takeAll(Predicate<Submission> which) {
     List<Submission> taken = waiting.stream().filter(which).toList();
     waiting.removeIf(which);
     return removed(0, taken);

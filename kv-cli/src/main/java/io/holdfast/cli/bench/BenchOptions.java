@@ -22,6 +22,9 @@ final class BenchOptions {
       List.of(Workload.QUEUE_MUTEX, Workload.QUEUE_SEMAPHORE, Workload.QUEUE_READERS);
   private static final List<Workload> OVERLOADS =
       List.of(Workload.OVERLOAD_HOT, Workload.OVERLOAD_SEMAPHORE, Workload.OVERLOAD_FREE);
+  private static final List<Workload> RANDOM =
+      List.of(
+          Workload.RANDOM_ACQUIRE, Workload.RANDOM_PUT, Workload.RANDOM_GET, Workload.RANDOM_WATCH);
 
   @Parameters(
       arity = "0..*",
@@ -31,7 +34,9 @@ final class BenchOptions {
           "Workloads to run: put, get, counter, create-delete, lock, contended-lock,"
               + " election, watch, fan-out, start (default: all of these); queue-mutex,"
               + " queue-semaphore, queue-readers, or queue for those three; overload-hot,"
-              + " overload-semaphore, overload-free, or overload for those three.")
+              + " overload-semaphore, overload-free, or overload for those three;"
+              + " random-acquire, random-put, random-get, random-watch, or random for those four,"
+              + " whose calls arrive at random at the mean --rate.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -39,7 +44,7 @@ final class BenchOptions {
       paramLabel = "N",
       description =
           "Concurrent callers, or watchers for fan-out, 1 to 1024 (default: both 1 and 64"
-              + " for put and lock, 64 for get and create-delete, 8 for counter, 16 for"
+              + " for put and lock, 64 for get, create-delete and random, 8 for counter, 16 for"
               + " contended-lock, 3 for election, 100 for fan-out; 16 and 256 to measure the"
               + " capacity in the overload workloads).")
   private @Nullable Integer callers;
@@ -50,7 +55,7 @@ final class BenchOptions {
       description =
           "Connections that the callers share, 1 to 256 (default: 8; one per caller for"
               + " contended-lock, election and fan-out; both 1 and 100 for queue; 4 for"
-              + " overload).")
+              + " overload and random).")
   private @Nullable Integer connections;
 
   @Option(
@@ -178,10 +183,15 @@ final class BenchOptions {
       throw new InvalidArgumentException(
           "workload 'start' needs a server that the benchmark starts itself: omit --url");
     }
+    if (rate == 0 && chosen.stream().anyMatch(RANDOM::contains)) {
+      throw new InvalidArgumentException(
+          "the random workloads need a mean rate of arrivals: add one, such as --rate 100");
+    }
     if (chosen.isEmpty()) {
       chosen.addAll(List.of(Workload.values()));
       chosen.removeAll(QUEUES);
       chosen.removeAll(OVERLOADS);
+      chosen.removeAll(RANDOM);
       chosen.removeIf(
           one -> (one == Workload.START && !(startable && single)) || (rate > 0 && !one.paced()));
     }
@@ -200,6 +210,7 @@ final class BenchOptions {
     return switch (word) {
       case "queue" -> QUEUES;
       case "overload" -> OVERLOADS;
+      case "random" -> RANDOM;
       default -> List.of(Workload.named(word));
     };
   }

@@ -60,6 +60,29 @@ class BenchIT {
   }
 
   @Test
+  void shouldMeasureRandomArrivalsThroughADelay() throws Exception {
+    Ended ended =
+        bench(
+            "random",
+            "--rate=100",
+            "--delay=2ms",
+            "--callers=4",
+            "--keys=10",
+            "--json",
+            "--data=" + directory);
+
+    assertEquals(ExitCode.DONE, ended.status(), ended.err());
+    List<Map<String, Object>> rows = rows(ended.out());
+    assertEquals(
+        Set.of("random-acquire", "random-put", "random-get", "random-watch"), workloads(rows));
+    for (Map<String, Object> row : rows) {
+      assertTrue(figure(row, "p50") >= 4_000, row.toString());
+      assertTrue(figure(row, "p99") >= figure(row, "p50"), row.toString());
+    }
+    assertTrue(bench("random").err().contains("--rate 100"));
+  }
+
+  @Test
   void shouldMeasureARunningServerAndLeaveNoBuckets() throws Exception {
     try (ServerProcess server = ServerProcess.start(directory.resolve("data"), 0)) {
       Ended ended = bench("put,lock", "--url", server.url(), "--callers", "2", "--keys", "10");

@@ -12,7 +12,7 @@ final class CallerLoad implements Load {
 
   private final CallerPool threads;
   private final List<Operation> operations;
-  private final long perSecond;
+  private final Pace.Factory paces;
   private final AutoCloseable clients;
 
   /**
@@ -22,9 +22,13 @@ final class CallerLoad implements Load {
    * @param clients closed together with this load
    */
   CallerLoad(List<Operation> operations, long perSecond, AutoCloseable clients) {
+    this(operations, Pace.at(perSecond, false), clients);
+  }
+
+  CallerLoad(List<Operation> operations, Pace.Factory paces, AutoCloseable clients) {
     this.threads = new CallerPool(operations.size());
     this.operations = List.copyOf(operations);
-    this.perSecond = perSecond;
+    this.paces = paces;
     this.clients = clients;
   }
 
@@ -32,7 +36,7 @@ final class CallerLoad implements Load {
   public RoundResult round(Duration length) throws InterruptedException {
     long start = System.nanoTime();
     long end = start + length.toNanos();
-    Pace pace = perSecond == 0 ? Pace.closed() : Pace.open(start, perSecond);
+    Pace pace = paces.between(start, end);
     var all = new Tally();
     threads
         .run(
@@ -51,6 +55,7 @@ final class CallerLoad implements Load {
       try {
         int refused = operation.run();
         tally.succeeded(System.nanoTime() - began, refused);
+        operation.undo();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;

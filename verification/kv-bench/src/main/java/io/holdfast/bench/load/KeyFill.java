@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
 /** Loads many keys in parallel. */
 public final class KeyFill {
@@ -17,6 +18,11 @@ public final class KeyFill {
   /** Writes keys 0 to {@code keys} − 1. */
   public static void write(List<BenchClient> clients, int keys, byte[] value)
       throws InterruptedException {
+    write(clients, keys, Loads::key, value);
+  }
+
+  static void write(List<BenchClient> clients, int keys, IntFunction<String> names, byte[] value)
+      throws InterruptedException {
     var next = new AtomicInteger();
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
@@ -24,7 +30,7 @@ public final class KeyFill {
       tasks.add(
           () -> {
             for (int i = next.getAndIncrement(); i < keys; i = next.getAndIncrement()) {
-              client.put(Loads.key(i), value);
+              client.put(names.apply(i), value);
             }
             return true;
           });

@@ -40,11 +40,13 @@ public final class Loads {
     return switch (row.workload()) {
       case WATCH ->
           new WatchLoad(
+              row,
               clients.get(0),
               last,
               value,
               perSecond == 0 ? WATCHED_PUTS_PER_SECOND : perSecond,
               closing);
+      case RANDOM_WATCH -> new WatchLoad(row, clients.get(0), last, value, perSecond, closing);
       case FAN_OUT -> new FanOutLoad(clients.subList(0, clients.size() - 1), last, value, closing);
       case CONTENDED_LOCK, ELECTION -> {
         List<BenchLock> locks = new ArrayList<>();
@@ -63,14 +65,15 @@ public final class Loads {
           throw new IllegalArgumentException("cannot prepare an overload here; use OverloadLoad");
       case START ->
           throw new IllegalArgumentException("the start workload is not a load; use StartProbe");
-      case PUT, GET, COUNTER, CREATE_DELETE, LOCK -> {
+      case PUT, GET, COUNTER, CREATE_DELETE, LOCK, RANDOM_ACQUIRE, RANDOM_PUT, RANDOM_GET -> {
         fill(row, clients, value, options);
         List<Operation> operations = new ArrayList<>();
         for (int caller = 0; caller < row.callers(); caller++) {
           operations.add(
               operation(row, caller, clients.get(caller % clients.size()), value, options));
         }
-        yield new CallerLoad(operations, perSecond, closing);
+        yield new CallerLoad(
+            operations, Pace.at(perSecond, row.workload().arrivesAtRandom()), closing);
       }
     };
   }
@@ -79,12 +82,12 @@ public final class Loads {
       Row row, int caller, BenchClient client, byte[] value, LoadOptions options) throws Exception {
     var random = new SplittableRandom(caller);
     return switch (row.workload()) {
-      case PUT ->
+      case PUT, RANDOM_PUT ->
           () -> {
             client.put(key(random.nextInt(options.keys())), value);
             return 0;
           };
-      case GET ->
+      case GET, RANDOM_GET ->
           () -> {
             client.get(key(random.nextInt(options.keys())));
             return 0;
@@ -116,9 +119,11 @@ public final class Loads {
           return 0;
         };
       }
+      case RANDOM_ACQUIRE -> new Acquire(client.lock("free-" + caller));
       case CONTENDED_LOCK,
           ELECTION,
           WATCH,
+          RANDOM_WATCH,
           FAN_OUT,
           START,
           QUEUE_MUTEX,
@@ -131,10 +136,23 @@ public final class Loads {
     };
   }
 
+  private record Acquire(BenchLock lock) implements Operation {
+    @Override
+    public int run() throws Exception {
+      lock.acquire();
+      return 0;
+    }
+
+    @Override
+    public void undo() throws Exception {
+      lock.release();
+    }
+  }
+
   private static void fill(Row row, List<BenchClient> clients, byte[] value, LoadOptions options)
       throws Exception {
     switch (row.workload()) {
-      case PUT, GET -> KeyFill.write(clients, options.keys(), value);
+      case PUT, GET, RANDOM_PUT, RANDOM_GET -> KeyFill.write(clients, options.keys(), value);
       case COUNTER -> clients.get(0).put("counter", "0".getBytes(StandardCharsets.US_ASCII));
       default -> {}
     }

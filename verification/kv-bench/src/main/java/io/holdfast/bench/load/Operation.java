@@ -8,4 +8,7 @@ interface Operation {
    * @return the number of rejected attempts before it succeeded
    */
   int run() throws Exception;
+
+  /** Undoes a successful {@link #run}. This is not timed. */
+  default void undo() throws Exception {}
 }

@@ -21,6 +21,7 @@ public record Row(Workload workload, int callers, int connections) {
               + " waiters, "
               + connections
               + (connections == 1 ? " connection" : " connections");
+      case RANDOM_ACQUIRE, RANDOM_PUT, RANDOM_GET, RANDOM_WATCH -> workload.label();
       case WATCH, START, OVERLOAD_HOT, OVERLOAD_SEMAPHORE, OVERLOAD_FREE -> workload.label();
     };
   }

@@ -15,14 +15,16 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures the time from calling put to receiving the watch event, both in this process. Several
- * callers share a fixed put rate, so that one slow put does not delay the next.
+ * callers share the put rate, so that one slow put does not delay the next.
  */
 final class WatchLoad implements Load {
   private static final int PUTTERS = 4;
   private static final int KEYS = 1_024;
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final CallerPool threads = new CallerPool(PUTTERS);
+  private final CallerPool threads;
+  private final int putters;
+  private final boolean atRandom;
   private final BenchClient putter;
   private final byte[] value;
   private final long perSecond;
@@ -33,15 +35,27 @@ final class WatchLoad implements Load {
   private volatile Histogram seen = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
 
   WatchLoad(
-      BenchClient watcher, BenchClient putter, byte[] value, long perSecond, AutoCloseable clients)
+      Row row,
+      BenchClient watcher,
+      BenchClient putter,
+      byte[] value,
+      long perSecond,
+      AutoCloseable clients)
       throws Exception {
+    this.atRandom = row.workload().arrivesAtRandom();
+    this.putters = atRandom ? row.callers() : PUTTERS;
+    this.threads = new CallerPool(putters);
     this.putter = putter;
     this.value = value;
     this.perSecond = perSecond;
     this.clients = clients;
     // Create the keys first, since some servers treat creates and updates differently.
-    for (int i = 0; i < KEYS; i++) {
-      putter.put(key(i), value);
+    if (atRandom) {
+      KeyFill.write(List.of(putter), KEYS, WatchLoad::key, value);
+    } else {
+      for (int i = 0; i < KEYS; i++) {
+        putter.put(key(i), value);
+      }
     }
     this.watch = watcher.watch(this::event);
   }
@@ -64,9 +78,9 @@ final class WatchLoad implements Load {
     seen = fresh;
     long start = System.nanoTime();
     long end = start + length.toNanos();
-    Pace pace = Pace.open(start, perSecond);
+    Pace pace = Pace.at(perSecond, atRandom).between(start, end);
     List<Callable<Tally>> tasks = new ArrayList<>();
-    for (int i = 0; i < PUTTERS; i++) {
+    for (int i = 0; i < putters; i++) {
       tasks.add(() -> put(pace, end));
     }
     var puts = new Tally();
@@ -82,9 +96,9 @@ final class WatchLoad implements Load {
 
   private Tally put(Pace pace, long end) throws InterruptedException {
     var tally = new Tally();
-    while (pace.awaitTurn() - end < 0) {
+    for (long due = pace.awaitTurn(); due - end < 0; due = pace.awaitTurn()) {
       String key = key(number.getAndIncrement() % KEYS);
-      long began = System.nanoTime();
+      long began = atRandom ? due : System.nanoTime();
       sent.put(key, began);
       try {
         putter.put(key, value);

@@ -39,7 +39,15 @@ public enum Workload {
   /** More callers arrive at one semaphore than it can serve. */
   OVERLOAD_SEMAPHORE("overload-semaphore", "overload of one semaphore", 16, 4),
   /** More callers arrive at free mutexes than the server can serve. */
-  OVERLOAD_FREE("overload-free", "overload of free mutexes", 256, 4);
+  OVERLOAD_FREE("overload-free", "overload of free mutexes", 256, 4),
+  /** Acquires of free locks arrive at random. The release is not timed. */
+  RANDOM_ACQUIRE("random-acquire", "acquire, random arrivals", 64, 4),
+  /** Puts arrive at random. */
+  RANDOM_PUT("random-put", "put, random arrivals", 64, 4),
+  /** Gets arrive at random. */
+  RANDOM_GET("random-get", "get, random arrivals", 64, 4),
+  /** One watcher, and puts that arrive at random. */
+  RANDOM_WATCH("random-watch", "watch, random arrivals", 64, 1);
 
   private final String word;
   private final String label;
@@ -77,6 +85,7 @@ public enum Workload {
   public boolean paced() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, WATCH -> true;
+      case RANDOM_ACQUIRE, RANDOM_PUT, RANDOM_GET, RANDOM_WATCH -> true;
       case CONTENDED_LOCK,
           ELECTION,
           FAN_OUT,
@@ -93,7 +102,11 @@ public enum Workload {
 
   /** Returns whether the workload needs watches. */
   public boolean watches() {
-    return this == WATCH || this == FAN_OUT;
+    return this == WATCH || this == FAN_OUT || this == RANDOM_WATCH;
+  }
+
+  boolean arrivesAtRandom() {
+    return List.of(RANDOM_ACQUIRE, RANDOM_PUT, RANDOM_GET, RANDOM_WATCH).contains(this);
   }
 
   /** Returns whether callers arrive at multiples of the measured capacity. */
@@ -117,7 +130,8 @@ public enum Workload {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, FAN_OUT -> List.of(Metric.RATE);
       case CONTENDED_LOCK -> List.of(Metric.RATE, Metric.FAIRNESS, Metric.P99);
       case ELECTION -> List.of(Metric.RATE, Metric.P99);
-      case WATCH -> List.of(Metric.P50, Metric.P99);
+      case WATCH, RANDOM_ACQUIRE, RANDOM_PUT, RANDOM_GET, RANDOM_WATCH ->
+          List.of(Metric.P50, Metric.P99);
       case START ->
           List.of(
               Metric.START,

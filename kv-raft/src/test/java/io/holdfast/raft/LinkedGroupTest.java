@@ -47,6 +47,17 @@ class LinkedGroupTest {
   }
 
   @Test
+  @Tag("G51")
+  void shouldRejectAProposalOfAnotherTerm() throws Exception {
+    Leading leading = group.leader();
+    var stale = new LinkedGroup.Asked();
+
+    leading.node().propose(leading.term() - 1, "stale", stale);
+
+    assertEquals("failed", stale.end.get());
+  }
+
+  @Test
   void shouldContinueWithoutTheLeaderAndLoseNoAcknowledgedWrite() throws Exception {
     Leading first = group.leader();
     var expected = new ArrayList<>(write(first, 0, 20));

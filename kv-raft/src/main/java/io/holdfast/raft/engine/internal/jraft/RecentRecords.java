@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.raft.engine.internal.Overlap;
 import io.holdfast.raft.storage.LogRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 record RecentRecords(List<LogRecord> records) {
   static final RecentRecords NONE = new RecentRecords(List.of());
-  private static final int MAX_RECORDS = 4;
+
+  /** Covers a follower that is four round trips behind, even while batches overlap. */
+  private static final int MAX_RECORDS = 4 * Overlap.MAX_ROUNDS;
+
   private static final int MAX_RECORD_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 4 * MAX_RECORD_BYTES;
 
   RecentRecords plus(List<LogRecord> appended) {
     var kept = new ArrayList<>(records);
@@ -24,7 +29,16 @@ record RecentRecords(List<LogRecord> records) {
         kept.add(record);
       }
     }
-    kept.subList(0, Math.max(0, kept.size() - MAX_RECORDS)).clear();
+    int first = kept.size();
+    long bytes = 0;
+    while (first > 0 && kept.size() - first < MAX_RECORDS) {
+      bytes += kept.get(first - 1).data().length;
+      if (bytes > MAX_BYTES) {
+        break;
+      }
+      first--;
+    }
+    kept.subList(0, first).clear();
     return new RecentRecords(Collections.unmodifiableList(kept));
   }
 

@@ -3,24 +3,30 @@ package io.holdfast.raft.engine.internal.jraft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
 import io.holdfast.raft.engine.QuietReplica;
+import io.holdfast.raft.engine.internal.LogEntryCodec;
 import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.LogOptions;
+import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.SegmentedLog;
 import io.holdfast.raft.storage.SimulatedDisk;
 import io.holdfast.raft.storage.StorageScope;
@@ -30,8 +36,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +95,75 @@ class JRaftLogStorageTest {
       log.reset(2);
       assertNull(log.getEntry(2));
     }
+  }
+
+  @Test
+  @Tag("G51")
+  void shouldReportAProposalAsStoredOnlyOnceItsOwnEntryIsInTheLog() {
+    try (var disk = open()) {
+      var log = new JRaftLogStorage(disk, new Unused(), new SoleVoter(SELF, voters -> {}));
+      var storedAt = new ArrayList<Long>();
+      LogEntry own = data(2);
+      log.track(own.getData().array(), new OnStored(() -> storedAt.add(disk.lastIndex())));
+
+      log.appendEntry(data(1));
+      log.appendEntry(own);
+
+      assertEquals(List.of(2L), storedAt);
+    }
+  }
+
+  @Test
+  void shouldForgetAProposalThatEndsWithoutItsArrayBeingStored() {
+    try (var disk = open()) {
+      var log = new JRaftLogStorage(disk, new Unused(), new SoleVoter(SELF, voters -> {}));
+      var remembered = new AtomicInteger();
+      var proposal = new OnStored(remembered::incrementAndGet);
+      LogEntry copied = data(2);
+      LogEntry rejected = data(3);
+      ProposalClosure closure = log.track(copied.getData().array(), proposal);
+      log.appendEntry(data(1));
+
+      closure.onCommitted();
+      log.track(rejected.getData().array(), proposal).run(new Status(RaftError.EBUSY, "busy"));
+
+      log.appendEntries(List.of(copied, rejected));
+      assertEquals(0, remembered.get());
+    }
+  }
+
+  @Test
+  void shouldNotReadTheFileForEntriesThatAreStillInFlight() {
+    try (var disk = open()) {
+      var log = new JRaftLogStorage(disk, new Unused(), new SoleVoter(SELF, voters -> {}));
+      LogEntry first = data(1);
+      log.appendEntry(first);
+      log.appendEntries(LongStream.rangeClosed(2, 64).mapToObj(index -> data(index)).toList());
+      assertSame(first.getData().array(), log.getEntry(1).getData().array());
+
+      log.appendEntry(data(65));
+      assertNotSame(first.getData().array(), log.getEntry(1).getData().array());
+    }
+  }
+
+  @Test
+  void shouldCacheOnlyFourLargeRecords() {
+    var large = new LogRecord(1, 1, LogEntryCodec.DATA, new byte[1 << 20]);
+
+    assertEquals(4, RecentRecords.NONE.plus(Collections.nCopies(9, large)).records().size());
+  }
+
+  private record OnStored(Runnable action) implements Proposal {
+    @Override
+    public void stored() {
+      action.run();
+    }
+
+    @Override
+    public void committed() {}
+
+    @Override
+    public void failed(Supplier<? extends HoldfastException> cause) {}
   }
 
   @Test

@@ -1,0 +1,62 @@
+package io.holdfast.raft.engine.internal;
+
+import io.holdfast.kv.internal.logging.Log;
+import java.time.Duration;
+
+/**
+ * Decides whether a round of messages should start before the earlier ones have ended. That pays
+ * only while rounds wait for the network. If processors or disks are the limit, fewer and larger
+ * rounds are faster. No guarantee depends on the answer. Not thread-safe.
+ */
+public final class Overlap {
+  /** The maximum number of rounds in flight. */
+  public static final int MAX_ROUNDS = 16;
+
+  private static final long MIN_WAIT_NANOS = Duration.ofMillis(1).toNanos();
+
+  /** Busy processors also make a round wait, but in proportion to the requests. */
+  private static final long NANOS_PER_REQUEST = 200_000;
+
+  /** A round carries at least this fraction of what is in flight, which spreads rounds evenly. */
+  private static final int FRACTION = 8;
+
+  /** Rounds overlap while about four in five wait for the network. */
+  private static final int MISS_COST = 4;
+
+  private static final int MAX_SCORE = 16;
+
+  private static final int OVERLAPS_PER_LOG_LINE = 32;
+  private static final Log logger = Log.of(Overlap.class);
+
+  private final String kind;
+  private int score;
+  private long overlaps;
+
+  /** {@code kind} names the rounds in the debug log. */
+  public Overlap(String kind) {
+    this.kind = kind;
+  }
+
+  /** Records that a round has started before an earlier one ended. */
+  public void occurred() {
+    if (++overlaps % OVERLAPS_PER_LOG_LINE == 0) {
+      logger.debug("Overlapped {} more {}", OVERLAPS_PER_LOG_LINE, kind);
+    }
+  }
+
+  /**
+   * Records a round that waited {@code diskNanos} for this node's disk, and then for peers.
+   *
+   * @param inFlight the requests of this round and of those that overlap it
+   */
+  public void ended(int inFlight, long diskNanos, long peerNanos) {
+    boolean distant =
+        peerNanos >= Math.max(MIN_WAIT_NANOS + inFlight * NANOS_PER_REQUEST, diskNanos / 2);
+    score = distant ? Math.min(MAX_SCORE, score + 1) : Math.max(0, score - MISS_COST);
+  }
+
+  /** Returns whether {@code queued} requests should follow those {@code inFlight} at once. */
+  public boolean pays(int rounds, int inFlight, int queued) {
+    return score > MAX_SCORE / 2 && rounds < MAX_ROUNDS && (long) queued * FRACTION >= inFlight;
+  }
+}

@@ -39,13 +39,21 @@ public final class ServerProcess implements AutoCloseable {
   /** Starts a server under a wrapper program, which exits with the server's status. */
   public static ServerProcess startUnder(
       List<String> program, Path data, int port, String... options) throws IOException {
+    return startUnder(program, command(), data, port, options);
+  }
+
+  /** The same with another command for {@code holdfast}, such as that of an earlier release. */
+  public static ServerProcess startUnder(
+      List<String> program, List<String> holdfast, Path data, int port, String... options)
+      throws IOException {
     var arguments = new ArrayList<String>();
     arguments.addAll(
         List.of("server", "--data", data.toString(), "--port", Integer.toString(port)));
     arguments.addAll(List.of(options));
     Path errors = data.resolveSibling(data.getFileName() + ".err");
     var command = new ArrayList<>(program);
-    command.addAll(command(arguments.toArray(String[]::new)));
+    command.addAll(holdfast);
+    command.addAll(arguments);
     Process process =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))

@@ -44,8 +44,10 @@ final class Episode {
     this.bucket = "E" + number;
     makeBucket();
     var opening = new ArrayList<Callable<MixClient>>();
-    for (int i = 0; i < CLIENTS; i++) {
-      int node = i / 2;
+    // Distance slows each client, and only concurrent calls at one node can overlap.
+    int count = cluster.net().isDistant() ? 3 * CLIENTS : CLIENTS;
+    for (int i = 0; i < count; i++) {
+      int node = i % CLIENTS / 2;
       List<String> urls =
           node < FaultCluster.NODES ? List.of(cluster.url(1 + node)) : urls(i % FaultCluster.NODES);
       boolean jnats = i % 2 == 0;

@@ -1,5 +1,6 @@
 package io.holdfast.cli.faults;
 
+import io.holdfast.cli.Holdfast;
 import io.holdfast.cli.ServerProcess;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
@@ -8,6 +9,7 @@ import io.holdfast.kv.cluster.ClusterStatus.Role;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,11 +137,19 @@ final class FaultCluster implements AutoCloseable {
     ServerProcess started =
         ServerProcess.startUnder(
             program,
+            holdfast(node),
             directory.resolve("n" + node),
             net.clientPort(node),
             options.toArray(String[]::new));
     nodes.put(node, started);
     return started;
+  }
+
+  private static List<String> holdfast(int node) {
+    String released = System.getProperty("holdfast.faults.released");
+    return released == null || node != NODES
+        ? ServerProcess.command()
+        : ChildJvm.small("-Xmx256m").classPath(released).process(Holdfast.class).command();
   }
 
   /** Replaces a node's lost directory with a new one. */

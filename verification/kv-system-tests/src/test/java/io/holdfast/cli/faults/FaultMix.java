@@ -56,16 +56,20 @@ final class FaultMix {
     this.details = new Random(~seed);
   }
 
-  /** What was found. */
-  List<String> play() throws IOException, InterruptedException {
+  /** Returns the violations, with a one-way delay of {@code distanceMillis} between the nodes. */
+  List<String> play(int distanceMillis) throws IOException, InterruptedException {
     end = System.nanoTime() + time.toNanos();
     out.accept("fault mix: seed " + seed + ", " + time + ", files in " + directory);
     // Flight Recorder costs each start of a node about a second of CPU, so a short mix goes
     // without.
     String options = time.toMinutes() >= 2 ? EventLoopAgent.install(directory) : "";
+    if (distanceMillis > 0) {
+      options += " " + Overlaps.JVM_OPTION;
+    }
     try (var volumes =
             kinds.stream().anyMatch(Fault::needsVolumes) ? Volumes.mount(directory) : null;
         var cluster = FaultCluster.start(directory, options, volumes)) {
+      cluster.net().distance(distanceMillis);
       while (goesOn()) {
         play(cluster);
       }

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dholdfast.faults.seed} repeats a run, and {@code -Dholdfast.faults.only=KILL,WIPE}
  * selects faults. After a violation, the data and logs stay in the directory that the first line of
  * output names. The {@code FULL_} faults put the nodes on in-memory volumes, which need user
- * namespaces but no root.
+ * namespaces but no root. {@code -Dholdfast.faults.released=CLASSPATH} runs the third node on the
+ * jars of an earlier release.
  */
 @Tag("G1")
 @Tag("G2")
@@ -56,11 +57,15 @@ class FaultMixIT {
 
   @Test
   void shouldViolateNoGuaranteeUnderMixedFaults() throws Exception {
+    play(directory, SHORT, 0);
+  }
+
+  static void play(Path directory, List<Fault> ofShortRun, int distanceMillis) throws Exception {
     boolean soak = Boolean.getBoolean("holdfast.soak");
     int seconds = Integer.getInteger("holdfast.faults.seconds", soak ? 120 : 20);
     long seed = Long.getLong("holdfast.faults.seed", System.nanoTime());
     String only = System.getProperty("holdfast.faults.only", "");
-    List<Fault> kinds = new ArrayList<>(seconds <= 120 ? SHORT : List.of(Fault.values()));
+    List<Fault> kinds = new ArrayList<>(seconds <= 120 ? ofShortRun : List.of(Fault.values()));
     if (seconds >= 120) {
       // Each of these stands for many combinations.
       kinds.addAll(
@@ -83,7 +88,8 @@ class FaultMixIT {
               append(copy.isEmpty() ? report : Path.of(copy), line);
             });
 
-    List<String> violations = interruptedAfter(Duration.ofSeconds(seconds).plus(SPARE), mix::play);
+    List<String> violations =
+        interruptedAfter(Duration.ofSeconds(seconds).plus(SPARE), () -> mix.play(distanceMillis));
 
     assertEquals(List.of(), violations);
     assertTrue(mix.faults() >= 2, "only " + mix.faults() + " faults: nothing was shown");

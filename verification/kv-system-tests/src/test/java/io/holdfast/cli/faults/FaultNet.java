@@ -30,6 +30,7 @@ final class FaultNet implements AutoCloseable {
   private final int[] clientPorts = new int[NODES + 1];
   private final Map<String, FaultProxy> links = new HashMap<>();
   private final Map<Integer, FaultProxy> clientLinks = new HashMap<>();
+  private int distanceMillis;
 
   private FaultNet(Path directory) {
     this.directory = directory;
@@ -151,12 +152,23 @@ final class FaultNet implements AutoCloseable {
     return links.values().stream();
   }
 
+  /** Delays each direction between the nodes. This is no fault, so {@link #heal} keeps it. */
+  void distance(int millis) {
+    distanceMillis = millis;
+    links().forEach(link -> link.delay(millis));
+  }
+
+  boolean isDistant() {
+    return distanceMillis > 0;
+  }
+
   /** Ends all link faults. With {@code reset}, the nodes must reconnect to each other. */
   void heal(boolean reset) {
     if (reset) {
       links().forEach(FaultProxy::cut);
     }
     links().forEach(FaultProxy::heal);
+    distance(distanceMillis);
     clientLinks.values().forEach(FaultProxy::heal);
   }
 

@@ -1,19 +1,19 @@
 @echo off
 rem Runs Holdfast on Java 17 or newer. HOLDFAST_JAVA_OPTS supplies additional JVM options.
 setlocal
-set "JAVA=java"
-if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
-set "G1=-XX:+UseG1GC"
-set "SERIAL=-XX:+UseSerialGC"
+set "holdfast_java=java"
+if defined JAVA_HOME set "holdfast_java=%JAVA_HOME%\bin\java"
+set "holdfast_g1=-XX:+UseG1GC"
+set "holdfast_serial=-XX:+UseSerialGC"
 rem The JVM refuses two collectors, so the user's choice replaces ours.
 for %%o in (%HOLDFAST_JAVA_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS%) do for %%c in (Serial Parallel G1 Z Shenandoah) do (
-  if "%%~o"=="-XX:+Use%%cGC" set "G1=%%~o" & set "SERIAL=%%~o"
+  if "%%~o"=="-XX:+Use%%cGC" set "holdfast_g1=%%~o" & set "holdfast_serial=%%~o"
 )
-set "C2=-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500 -XX:Tier3InvokeNotifyFreqLog=7"
-set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %C2% %G1% -Xms36m -Dio.netty.leakDetection.level=disabled"
-set "HOLDFAST_JVM=%SERIAL% -Xmx256m -XX:TieredStopAtLevel=1"
+set "holdfast_c2=-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500 -XX:Tier3InvokeNotifyFreqLog=7"
+set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %holdfast_c2% %holdfast_g1% -Xms36m -Dio.netty.leakDetection.level=disabled"
+set "HOLDFAST_JVM=%holdfast_serial% -Xmx256m -XX:TieredStopAtLevel=1"
 if "%~1"=="server" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
 if "%~1"=="recover" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
-if "%~1"=="bench" set "HOLDFAST_JVM=%G1% -Xms1g -Xmx1g"
-"%JAVA%" %HOLDFAST_JVM% %HOLDFAST_JAVA_OPTS% -cp "%~dp0..\lib\*" io.holdfast.cli.Holdfast %*
+if "%~1"=="bench" set "HOLDFAST_JVM=%holdfast_g1% -Xms1g -Xmx1g"
+"%holdfast_java%" %HOLDFAST_JVM% %HOLDFAST_JAVA_OPTS% -cp "%~dp0..\lib\*" io.holdfast.cli.Holdfast %*
 exit /b %ERRORLEVEL%

@@ -1,5 +1,11 @@
 package io.holdfast.cli;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.TreeMap;
+import java.util.Set;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 class LauncherIT {
   private static final Path LAUNCHER = Path.of("../..", "holdfast").toAbsolutePath().normalize();
+  private static final String DIST = "kv-cli/src/dist/";
 
   @TempDir Path home;
   private Path target;
@@ -139,6 +146,44 @@ class LauncherIT {
     assertTrue(options.contains("-Xlog:aot*=off -Xlog:aot*=warning:stderr"), options);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"holdfast", DIST + "bin/holdfast"})
+  void shouldPassOnTheCallersVariablesAndFunctions(String launcher) throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    var source = new StringBuilder();
+    for (String name : List.of(launcher, DIST + "libexec/launcher.bash", DIST + "libexec/installation.bash")) {
+      Files.createDirectories(home.resolve(name).getParent());
+      Files.copy(LAUNCHER.resolveSibling(name), home.resolve(name), REPLACE_EXISTING);
+      source.append(Files.readString(home.resolve(name)));
+    }
+    Files.createFile(Files.createDirectory(home.resolve(DIST + "lib")).resolve("kv-cli.jar"));
+    script("jdk/bin/java", "cat /proc/$$/environ >" + notes);
+    var exported = new TreeMap<String, String>();
+    names("[a-z]\\w*", source).forEach(name -> exported.put(name, "mine"));
+    names("\\w+(?=\\(\\) \\{)", source).forEach(name -> exported.put("BASH_FUNC_" + name + "%%", "() {  mine\n}"));
+    exported.put("SHELLOPTS", "braceexpand:hashall:interactive-comments:nounset");
+    exported.put("XDG_CACHE_HOME", "/dev/null");
+
+    assertEquals(0, launch(launcher, exported, "lock").waitFor());
+
+    var received = List.of(Files.readString(notes, StandardCharsets.ISO_8859_1).split("\0", -1));
+    exported.entrySet().removeIf(each -> received.contains(each.getKey() + "=" + each.getValue()));
+    assertEquals(Set.of(), exported.keySet());
+  }
+
+  @Test
+  void shouldPrefixTheVariablesOfTheWindowsScript() throws Exception {
+    String source = Files.readString(LAUNCHER.resolveSibling(DIST + "bin/holdfast.cmd"));
+    assertEquals(List.of(), names("(?<=set \")\\w+", source));
+  }
+
+  /** Returns the matching words that lack the launcher's prefix. */
+  private static List<String> names(String pattern, CharSequence source) {
+    return Pattern.compile("\\b(?!holdfast_|HOLDFAST_)" + pattern).matcher(source).results().map(MatchResult::group).toList();
+  }
+
   @Test
   void shouldPreferTheUsersGarbageCollector() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
@@ -220,8 +265,12 @@ class LauncherIT {
   }
 
   private Process launch(Map<String, String> variables, String command) throws IOException {
+    return launch("holdfast", variables, command);
+  }
+
+  private Process launch(String launcher, Map<String, String> variables, String command) throws IOException {
     var builder =
-        new ProcessBuilder(home.resolve("holdfast").toString(), command, "ls")
+        new ProcessBuilder(home.resolve(launcher).toString(), command, "ls")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(home.resolve("errors").toFile());
     builder.environment().putAll(variables);

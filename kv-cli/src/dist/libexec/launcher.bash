@@ -118,6 +118,12 @@ holdfast_size_initial_heap() {
   ((holdfast_bytes >= $1 << 20)) || holdfast_initial="-Xms$holdfast_max_heap"
 }
 
+# Succeeds if the JVM options $1 ask for an initial heap above a client's maximum, and sets holdfast_bytes to its size.
+holdfast_exceeds_client_heap() {
+  [[ " $1" =~ .*[[:space:]](-Xms|-XX:InitialHeapSize=)([0-9]+[kKmMgGtT]?) ]] &&
+    holdfast_parse_size "${BASH_REMATCH[2]}" && ((holdfast_bytes > 256 << 20))
+}
+
 # Sets holdfast_heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
 # Also sets holdfast_memory to its size in bytes, or to 0 if that is unknown.
 holdfast_size_heap() {
@@ -182,13 +188,26 @@ holdfast_launch() {
   holdfast_server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
   # Before Java 25, sampling the counters for jstat wakes an idle JVM 20 times a second.
   [ -z "$holdfast_java_known" ] || [ "$holdfast_java_major" -ge 25 ] || holdfast_server_options+=(-XX:PerfDataSamplingInterval=1000)
+  # The JVM refuses an initial heap above the maximum. These two variables override our -Xms, so the maximum has to grow.
+  local holdfast_bytes holdfast_client_max=-Xmx256m
+  ! holdfast_exceeds_client_heap "${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" || holdfast_client_max="-Xmx$holdfast_bytes"
   case "${1:-}" in
     server | recover) holdfast_options=("${holdfast_server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
     bench) holdfast_size_initial_heap 1024 && holdfast_options+=("${holdfast_compiler[@]}" "$holdfast_g1" "$holdfast_initial" -Xmx1g) ;;
     # Most of these commands exit before compiling would pay off. Java 17 maps archived objects only with G1.
-    kv) holdfast_size_initial_heap 16 && holdfast_options+=("$holdfast_g1" "$holdfast_initial" -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData) ;;
-    *) holdfast_options+=("$holdfast_serial" -Xmx256m -XX:TieredStopAtLevel=1) ;;
+    kv)
+      holdfast_size_initial_heap 16
+      holdfast_options+=("$holdfast_g1" "$holdfast_initial" "$holdfast_client_max")
+      holdfast_options+=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData)
+      ;;
+    *)
+      holdfast_options+=("$holdfast_serial" "$holdfast_client_max" -XX:TieredStopAtLevel=1)
+      if holdfast_exceeds_client_heap "$holdfast_user_options"; then
+        holdfast_size_initial_heap 256
+        holdfast_options+=("$holdfast_initial")
+      fi
+      ;;
   esac
   for holdfast_extra in ${HOLDFAST_JAVA_OPTS:-}; do
     holdfast_options+=("$holdfast_extra")

@@ -1,10 +1,5 @@
 package io.holdfast.cli;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.TreeMap;
-import java.util.Set;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,7 +14,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The launcher at the root, in a checkout of its own, with a {@code java} and a {@code mvn} that
@@ -153,7 +153,8 @@ class LauncherIT {
     assertEquals(0, launch().waitFor());
     awaitArchive();
     var source = new StringBuilder();
-    for (String name : List.of(launcher, DIST + "libexec/launcher.bash", DIST + "libexec/installation.bash")) {
+    for (String name :
+        List.of(launcher, DIST + "libexec/launcher.bash", DIST + "libexec/installation.bash")) {
       Files.createDirectories(home.resolve(name).getParent());
       Files.copy(LAUNCHER.resolveSibling(name), home.resolve(name), REPLACE_EXISTING);
       source.append(Files.readString(home.resolve(name)));
@@ -162,7 +163,8 @@ class LauncherIT {
     script("jdk/bin/java", "cat /proc/$$/environ >" + notes);
     var exported = new TreeMap<String, String>();
     names("[a-z]\\w*", source).forEach(name -> exported.put(name, "mine"));
-    names("\\w+(?=\\(\\) \\{)", source).forEach(name -> exported.put("BASH_FUNC_" + name + "%%", "() {  mine\n}"));
+    names("\\w+(?=\\(\\) \\{)", source)
+        .forEach(name -> exported.put("BASH_FUNC_" + name + "%%", "() {  mine\n}"));
     exported.put("SHELLOPTS", "braceexpand:hashall:interactive-comments:nounset");
     exported.put("XDG_CACHE_HOME", "/dev/null");
 
@@ -181,7 +183,11 @@ class LauncherIT {
 
   /** Returns the matching words that lack the launcher's prefix. */
   private static List<String> names(String pattern, CharSequence source) {
-    return Pattern.compile("\\b(?!holdfast_|HOLDFAST_)" + pattern).matcher(source).results().map(MatchResult::group).toList();
+    return Pattern.compile("\\b(?!holdfast_|HOLDFAST_)" + pattern)
+        .matcher(source)
+        .results()
+        .map(MatchResult::group)
+        .toList();
   }
 
   @Test
@@ -227,6 +233,33 @@ class LauncherIT {
     assertTrue(Files.readString(notes).contains(" -Xms" + initial + " "), Files.readString(notes));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lock, JAVA_TOOL_OPTIONS, -Xms512m -Xmx512m, 256, 256",
+    "elect, JDK_JAVA_OPTIONS, -XX:InitialHeapSize=1g, 256, 256",
+    "status, _JAVA_OPTIONS, -Xms512m, 512, 512",
+    "kv, HOLDFAST_JAVA_OPTS, -Xms512m, 512, 512",
+    "config, HOLDFAST_JAVA_OPTS, -Xms512m -Xmx1g, 512, 1024",
+    "lock, JAVA_TOOL_OPTIONS, -Xms1g -Xms64m, 64, 256"
+  })
+  void shouldStartAClientWithAnInheritedInitialHeap(
+      String command, String variable, String options, long initialMib, long maxMib)
+      throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    script(
+        "jdk/bin/java",
+        "'" + java + "' $HOLDFAST_JVM -XX:+PrintCommandLineFlags -version >" + notes);
+
+    assertEquals(0, launch(Map.of(variable, options), command).waitFor(), Files.readString(notes));
+
+    String flags = Files.readString(notes);
+    assertTrue(flags.contains("InitialHeapSize=" + (initialMib << 20) + " "), flags);
+    assertTrue(flags.contains("MaxHeapSize=" + (maxMib << 20) + " "), flags);
+  }
+
   @Test
   void shouldBuildNoClassArchiveInASmallContainer() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
@@ -268,7 +301,8 @@ class LauncherIT {
     return launch("holdfast", variables, command);
   }
 
-  private Process launch(String launcher, Map<String, String> variables, String command) throws IOException {
+  private Process launch(String launcher, Map<String, String> variables, String command)
+      throws IOException {
     var builder =
         new ProcessBuilder(home.resolve(launcher).toString(), command, "ls")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

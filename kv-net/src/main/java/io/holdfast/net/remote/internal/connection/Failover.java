@@ -287,7 +287,7 @@ final class Failover<C extends ServerConnection>
   }
 
   private void checkLeaderSoon() {
-    if (!leaderCheckDue && (options.followsLeader() || !servers.knowsCluster())) {
+    if (!leaderCheckDue && (options.followsLeader() || !servers.isAtOwnStore())) {
       leaderCheckDue = true;
       long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
       Duration busy = search.busyFor();

@@ -122,10 +122,6 @@ final class KnownServers {
     }
   }
 
-  boolean knowsCluster() {
-    return store.isKnown();
-  }
-
   /**
    * Returns whether a server may be used. An advertised address can lead to an unrelated server,
    * for example from the other end of a tunnel.

@@ -536,6 +536,25 @@ class FailoverSimulationTest {
   }
 
   @Test
+  void shouldFailOverPromptlyAfterItsClusterWasFoundedAgain() {
+    var hosts = List.of("n1", "n2", "n3");
+    simulate(
+        "all",
+        world -> {
+          hosts.forEach(host -> world.servers.clusters.put(host, ""));
+          world.current().abort();
+          world.scheduler.advance(LEASE);
+          hosts.forEach(host -> world.servers.clusters.put(host, "new"));
+          world.servers.advertise();
+          world.scheduler.advance(LEASE);
+
+          world.servers.set(world.current().host, State.HUNG);
+
+          world.assertWithin(Duration.ofSeconds(2), world.write());
+        });
+  }
+
+  @Test
   void shouldNotSendALateRenewalToAnotherStore() {
     simulateTwoStores(
         world -> {

@@ -70,6 +70,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     links.forEach(link -> link.forgotten = true);
   }
 
+  /** Announces the members to all clients, as after an election. */
+  void advertise() {
+    openLinks().toList().forEach(link -> link.onAdvertised.run());
+  }
+
   Stream<Link> openLinks() {
     return links.stream().filter(link -> !link.closed);
   }
@@ -100,6 +105,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     private final Endpoint endpoint;
     private Runnable onClosed = () -> {};
+    private Runnable onAdvertised = () -> {};
     private boolean forgotten;
     private boolean closed;
     private long replies;
@@ -146,6 +152,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     @Override
     public CompletionStage<Health> open(Events events) {
       onClosed = events::closed;
+      onAdvertised = events::advertised;
       if (loginTime.isZero() || (state() != State.HEALTHY && state() != State.ISOLATED)) {
         return probe();
       }

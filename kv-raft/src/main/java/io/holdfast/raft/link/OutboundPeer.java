@@ -254,8 +254,9 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     OutboundConnection heartbeats = urgent;
     if (heartbeats != null && heartbeats.isReady() && stalls.warnsOf(System.nanoTime())) {
       logger.warn(
-          "Replication from {} to {} keeps failing while heartbeats pass: {}. The network may drop"
-              + " large packets: check the MTU between the nodes, and set net.ipv4.tcp_mtu_probing=1",
+          "Replication from {} to {} keeps failing while heartbeats pass: {}. A node may have been"
+              + " paused, as by CPU throttling or swapping. Otherwise the network may drop large"
+              + " packets: check the MTU between the nodes, and set net.ipv4.tcp_mtu_probing=1",
           options.ownName(),
           options.nameOf(peer),
           reason);

@@ -139,6 +139,7 @@ class PoorLinkTest {
 
       assertInstanceOf(RemotingException.class, failureOf(send(sender, bytes(3_000), LONG)));
       Eventually.until(LONG, "the warning", () -> log.lines("check the MTU") == 1);
+      assertEquals(1, log.lines("may have been paused"), log.all());
     }
   }
 

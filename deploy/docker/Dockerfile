@@ -7,7 +7,9 @@ COPY licenses licenses
 COPY libexec libexec
 COPY lib lib
 COPY bin bin
-RUN install -d -o 10001 -g 10001 /var/lib/holdfast && libexec/create-class-archive
+RUN install -d -o 10001 -g 10001 /var/lib/holdfast
+# The archive only speeds up starts, and its creation can fail under emulation.
+RUN libexec/create-class-archive || echo "warning: the image has no class archive, so Holdfast will start more slowly" >&2
 
 ENV PATH="/opt/holdfast/bin:$PATH" HOLDFAST_DATA=/var/lib/holdfast/data
 USER 10001:10001

@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands on jobs: what they print, what they do, and how they exit. */
 @Timeout(60)
@@ -84,6 +88,25 @@ class JobCommandTest {
     assertTrue(job.done("status", "clean").contains("warning: no process is running this job"));
     assertEquals("job 'clean' in bucket 'nightly' was triggered\n", job.done("trigger", "clean"));
     assertTrue(job.errors().contains("no process is running this job"), job.errors());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Jobs.BUCKET, "nightly"})
+  void shouldReadOnlyTheNamedJob(String bucket) throws Exception {
+    var meters = new SimpleMeterRegistry();
+    try (var node = HoldfastNode.builder().memory().listen(0).meters(meters).start();
+        var fleet = Jobs.on(node.store(), options -> options.bucket(bucket))) {
+      fleet.start(Job.every("clean", Duration.ofDays(300), run -> {}));
+      Eventually.until(LONG, "the job", () -> !fleet.statuses().isEmpty());
+      String large = "x".repeat(50_000);
+      node.store().bucket(bucket).put("job.other.run.0", large);
+      node.store().bucket(bucket).put("lock.other", large);
+
+      assertEquals(0, Holdfast.run("job", "pause", "clean", "--url", node.url().orElseThrow()));
+
+      double sent = meters.get("holdfast.server.sent").counter().count();
+      assertTrue(sent < large.length(), sent + " bytes");
+    }
   }
 
   @Test

@@ -110,6 +110,34 @@ class JobDefinitionsTest {
     assertEquals(JobReport.State.OK, report().state());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReportARunningJobFromItsOwnKeys(boolean spread) {
+    length = Duration.ofSeconds(20);
+    start("a", how(spread), every("job", 60), every("other", 60));
+    passTo(70);
+
+    var own = stored(JobReport.filters("job"));
+
+    assertTrue(report().running());
+    assertEquals(
+        List.of(report()), JobReport.of(Jobs.BUCKET, own, world.time().clock().wallTime()));
+  }
+
+  @Test
+  void shouldExpireTheMarkerOfATriggerButNotTheNextTrigger() {
+    length = Duration.ofSeconds(60);
+    Jobs jobs = start("a", JobOptions.DEFAULT, every("job", 3600));
+    get(jobs.triggerAsync("job"));
+    passTo(5);
+    get(jobs.triggerAsync("job"));
+    passTo(150);
+
+    assertEquals(2, runs.size());
+    Bucket bucket = get(world.client("operator").store().bucketAsync(Jobs.BUCKET));
+    assertEquals(List.of(), get(bucket.historyAsync("job.job.trigger")).items());
+  }
+
   @Test
   void shouldKeepRunningANewJobThatOnlyAFollowerRemoves() {
     start("a", JobOptions.DEFAULT, every("job", 60));

@@ -23,22 +23,24 @@ abstract class FleetCommand extends SearchingCommand {
     return bucket == null ? Jobs.BUCKET : bucket;
   }
 
-  /** Reads the jobs of the named bucket, or else of all. */
-  final List<JobReport> allJobs(KeyValueStore store) throws InterruptedException {
+  /** Reads the matching jobs of the named bucket, or else of all. */
+  final List<JobReport> allJobs(KeyValueStore store, List<String> filters)
+      throws InterruptedException {
     if (bucket == null) {
       var buckets = search(store, Jobs.BUCKET);
       if (buckets.isPresent()) {
-        return buckets.get().jobs(Instant.now());
+        return buckets.get().jobs(filters, Instant.now());
       }
     }
-    return jobsInBucket(store);
+    return jobsInBucket(store, filters);
   }
 
-  /** Reads the jobs of {@link #bucket()} without creating it. */
-  final List<JobReport> jobsInBucket(KeyValueStore store) throws InterruptedException {
+  /** Reads the matching jobs of {@link #bucket()} without creating it. */
+  final List<JobReport> jobsInBucket(KeyValueStore store, List<String> filters)
+      throws InterruptedException {
     String only = bucket();
     try {
-      var found = store.bucket(only).entries(JobReport.FILTERS.toArray(String[]::new));
+      var found = store.bucket(only).entries(filters.toArray(String[]::new));
       return JobReport.of(only, found.items(), Instant.now());
     } catch (NotFoundException e) {
       if (only.equals(Jobs.BUCKET)) {

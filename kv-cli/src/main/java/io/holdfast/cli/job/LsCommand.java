@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 final class LsCommand extends FleetCommand {
   @Override
   protected void with(KeyValueStore store) throws InterruptedException {
-    for (JobReport job : allJobs(store)) {
+    for (JobReport job : allJobs(store, JobReport.FILTERS)) {
       print(RunFormat.line(job), RunFormat.fields(job));
     }
   }

@@ -31,9 +31,10 @@ abstract class NamedJobCommand extends FleetCommand {
   /** Prefers the default bucket, and otherwise requires the name to be unique. */
   private JobReport select(KeyValueStore store) throws InterruptedException {
     JobSpec.checkName(name);
-    List<JobReport> named = named(jobsInBucket(store));
+    List<String> filters = JobReport.filters(name);
+    List<JobReport> named = jobsInBucket(store, filters);
     if (named.isEmpty()) {
-      named = named(allJobs(store));
+      named = allJobs(store, filters);
     }
     if (named.isEmpty()) {
       throw new NotFoundException(
@@ -46,10 +47,6 @@ abstract class NamedJobCommand extends FleetCommand {
               .formatted(name, String.join(", ", buckets)));
     }
     return named.get(0);
-  }
-
-  private List<JobReport> named(List<JobReport> jobs) {
-    return jobs.stream().filter(job -> job.name().equals(name)).toList();
   }
 
   /** Prints a confirmation as text or JSON. */

@@ -35,7 +35,12 @@ public interface Buckets {
 
   /** Returns the jobs in all buckets that the user may read, by bucket and name. */
   default List<JobReport> jobs(Instant now) throws InterruptedException {
-    return fromLockBuckets(JobReport.FILTERS, (bucket, found) -> JobReport.of(bucket, found, now));
+    return jobs(JobReport.FILTERS, now);
+  }
+
+  /** Returns only the jobs that {@code filters} match; see {@link JobReport#filters}. */
+  default List<JobReport> jobs(List<String> filters, Instant now) throws InterruptedException {
+    return fromLockBuckets(filters, (bucket, found) -> JobReport.of(bucket, found, now));
   }
 
   /** Returns the sets of partitions in all buckets that the user may read, by bucket and name. */

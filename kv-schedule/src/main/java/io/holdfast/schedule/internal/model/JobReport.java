@@ -79,6 +79,14 @@ public record JobReport(
     }
   }
 
+  /** Narrows {@link #FILTERS} to the keys that the report of one job needs. */
+  public static List<String> filters(String job) {
+    return Stream.concat(
+            JOB_FILTERS.stream().map(filter -> filter.replace("job.*.", "job." + job + ".")),
+            Stream.of(JobState.LEADER_KEY, JobState.drainKey(job), LockKeys.of(ELECTION).tickets()))
+        .toList();
+  }
+
   /** Reports the jobs among live entries that include those of {@link #FILTERS}, by name. */
   public static List<JobReport> of(String bucket, List<Entry> entries, Instant now) {
     var election = LockKeys.of(ELECTION);

@@ -302,8 +302,7 @@ public final class JobState {
   /** Returns a transaction that deletes all keys of the job. */
   public Transaction forget() {
     var change = Transaction.when(unchanged(ticksKey()));
-    entries.forEach(
-        entry -> change.then(new Operation.Purge(entry.key(), Headers.NONE, MarkerTimes.SETTLING)));
+    entries.forEach(entry -> change.then(purge(entry.key())));
     return change.build();
   }
 
@@ -319,7 +318,12 @@ public final class JobState {
   /** Returns a transaction that stores {@code run} and consumes the trigger. */
   Transaction consumeTrigger(Run run, int kept) {
     String trigger = triggerKey();
-    return recording(run, kept).and(unchanged(trigger)).then(Operation.Purge.of(trigger)).build();
+    return recording(run, kept).and(unchanged(trigger)).then(purge(trigger)).build();
+  }
+
+  /** The marker expires, because the name of a job may never be used again. */
+  private static Operation.Purge purge(String key) {
+    return new Operation.Purge(key, Headers.NONE, MarkerTimes.SETTLING);
   }
 
   private Transaction.Builder recording(Run run, int kept) {

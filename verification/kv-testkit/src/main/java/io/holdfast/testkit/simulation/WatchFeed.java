@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * connection is cut. Confined to the thread that runs the simulation.
  */
 final class WatchFeed implements WatchListener {
+  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(100);
+
   private final RemoteWatches watches;
   private final RemoteWatch target;
   private final String bucket;
@@ -59,7 +61,9 @@ final class WatchFeed implements WatchListener {
   private void open() {
     var session = watches.server.session(watches.client.name());
     if (session.isEmpty()) {
-      link.reply(() -> noticeAfter(Duration.ZERO));
+      // Latency paces the attempts. Without it, virtual time would not reach the end of the outage.
+      Duration pause = link.plan().delay().toMillis() == 0 ? RECONNECT_PAUSE : Duration.ZERO;
+      link.reply(() -> noticeAfter(pause));
       return;
     }
     session.get().onEnd(this::cut);

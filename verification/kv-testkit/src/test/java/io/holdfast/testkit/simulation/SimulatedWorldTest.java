@@ -19,8 +19,10 @@ import io.holdfast.testkit.internal.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +130,25 @@ class SimulatedWorldTest {
     assertTrue(world.server().serving());
     assertEquals(2, await(bucket.putAsync("k", VALUE, WriteOptions.DEFAULT)));
     world.time().advance(Duration.ofSeconds(10));
+    assertEquals(List.of(1L, 2L), seen.stream().map(Entry::revision).toList());
+  }
+
+  @Test
+  void shouldPauseBetweenTheReconnectsOfAWatchDuringALongRestart() {
+    var seen = new ArrayList<Entry>();
+    bucket.watch(WatchOptions.key("k"), seen::add);
+    await(bucket.putAsync("k", VALUE, WriteOptions.DEFAULT));
+    var requests = new AtomicInteger();
+    // A lost request ends a spin, so that the test fails and does not hang.
+    world.fates(
+        sender -> Optional.of(requests.incrementAndGet() < 1000 ? Fate.DELIVERED : Fate.LOST));
+
+    world.server().restart(Duration.ofSeconds(20));
+    world.time().advance(Duration.ofSeconds(21));
+
+    assertTrue(requests.get() < 1000, requests + " requests");
+    await(bucket.putAsync("k", VALUE, WriteOptions.DEFAULT));
+    world.time().advance(Duration.ofMillis(1));
     assertEquals(List.of(1L, 2L), seen.stream().map(Entry::revision).toList());
   }
 

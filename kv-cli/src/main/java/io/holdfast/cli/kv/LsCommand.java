@@ -82,7 +82,7 @@ final class LsCommand implements Callable<Integer> {
 
   private int keys(KeyValueStore store, String name) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    for (String key : store.bucket(name).keys(filters).items()) {
+    for (String key : new ListingGuard(json).await(store.bucket(name).keysAsync(filters)).items()) {
       out.println(json ? Json.line(Map.of("key", key)) : TerminalText.shown(key));
     }
     out.flush();

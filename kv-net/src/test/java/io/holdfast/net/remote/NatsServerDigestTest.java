@@ -102,6 +102,18 @@ class NatsServerDigestTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void shouldReuseADigestWhoseNewestMessageIsAMarker(int history) throws Exception {
+    create(history);
+    assertNoticed(() -> bucket.delete("a.0"));
+    int listed = listings.get();
+
+    digest();
+
+    assertEquals(listed, listings.get());
+  }
+
   private void create(int history) throws InterruptedException {
     bucket = store.createBucket(BucketConfig.builder("B").history(history).build());
     for (int i = 0; i < 20; i++) {

@@ -1,13 +1,11 @@
 package io.holdfast.net.remote.internal.watch;
 
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.Listing;
 import io.holdfast.kv.ListingDigest;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,26 +115,21 @@ public final class ConsumerDigests {
 
   private CompletionStage<ListingDigest> list(Query query) {
     cache.remove(query);
+    var live = new LiveEntries();
     return listing
-        .retained(query.bucket(), query.filters(), false)
+        .retained(query.bucket(), query.filters(), false, live)
         .thenApply(
-            retained -> {
-              List<Entry> messages = retained.items();
-              var digest = ListingDigest.of(new Listing<>(live(messages), retained.revision()));
-              if (messages.size() >= MIN_MESSAGES_PER_FILTER * query.filters().size()) {
-                Entry newest = messages.get(messages.size() - 1);
+            revision -> {
+              var digest = ListingDigest.of(live.at(revision));
+              Entry newest = live.newest();
+              if (newest != null
+                  && live.messages() / MIN_MESSAGES_PER_FILTER >= query.filters().size()) {
                 long incarnation = newest.bucket().incarnation();
                 cache.put(
                     query,
-                    new Listed(incarnation, newest.revision(), messages.size(), digest.hash()));
+                    new Listed(incarnation, newest.revision(), live.messages(), digest.hash()));
               }
               return digest;
             });
-  }
-
-  private static List<Entry> live(List<Entry> oldestFirst) {
-    var byKey = new HashMap<String, Entry>();
-    oldestFirst.forEach(entry -> byKey.put(entry.key(), entry));
-    return byKey.values().stream().filter(entry -> !entry.isMarker()).toList();
   }
 }

@@ -17,9 +17,7 @@ import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,25 +51,20 @@ public final class ConsumerListing {
   }
 
   public CompletionStage<Listing<Entry>> list(String bucket, List<String> filters, boolean values) {
-    var newest = new LinkedHashMap<String, Entry>();
-    return collect(
-            bucket, new WatchOptions(filters, Start.LATEST, true, values), new Newest(newest))
-        .thenApply(
-            revision ->
-                new Listing<>(
-                    newest.values().stream().filter(entry -> !entry.isMarker()).toList(),
-                    revision));
+    var live = new LiveEntries();
+    return collect(bucket, new WatchOptions(filters, Start.LATEST, true, values), live)
+        .thenApply(live::at);
   }
 
   public CompletionStage<Listing<Entry>> history(String bucket, String key) {
-    return retained(bucket, List.of(key), true);
+    var all = new ArrayList<Entry>();
+    return retained(bucket, List.of(key), true, new All(all))
+        .thenApply(revision -> new Listing<>(all, revision));
   }
 
-  /** Lists every retained entry and marker of the matching keys, oldest first. */
-  CompletionStage<Listing<Entry>> retained(String bucket, List<String> filters, boolean values) {
-    var all = new ArrayList<Entry>();
-    return collect(bucket, new WatchOptions(filters, Start.HISTORY, true, values), new All(all))
-        .thenApply(revision -> new Listing<>(all, revision));
+  /** Passes on every retained entry and marker, oldest first, and returns the bucket's revision. */
+  CompletionStage<Long> retained(String bucket, List<String> filters, boolean values, Sink sink) {
+    return collect(bucket, new WatchOptions(filters, Start.HISTORY, true, values), sink);
   }
 
   /** See {@link Compaction.Store#markers}. */
@@ -172,7 +165,7 @@ public final class ConsumerListing {
     }
   }
 
-  private interface Sink {
+  interface Sink {
     void accept(Entry entry);
 
     void clear();
@@ -200,20 +193,6 @@ public final class ConsumerListing {
     @Override
     public boolean endsAt(Entry last) {
       return found.size() == Compaction.PAGE || last.revision() >= to;
-    }
-  }
-
-  private record Newest(Map<String, Entry> byKey) implements Sink {
-    @Override
-    public void accept(Entry entry) {
-      // Remove first to keep the map in revision order.
-      byKey.remove(entry.key());
-      byKey.put(entry.key(), entry);
-    }
-
-    @Override
-    public void clear() {
-      byKey.clear();
     }
   }
 

@@ -108,11 +108,14 @@ final class YamlReader {
     // A value can span several lines.
     int first = suspects.first();
     long further = text.lines().skip(first - 1).takeWhile(NO_BREAK.asPredicate().negate()).count();
+    int others = suspects.size() - 1;
     settings.warn(
         first + (int) further,
         "a no-break space follows ':'%s, so it is read as text and ends no key: use a plain space, or quote the text"
             .formatted(
-                suspects.size() == 1 ? "" : " (and in " + (suspects.size() - 1) + " more places)"));
+                others == 0
+                    ? ""
+                    : " (and in " + others + (others == 1 ? " more place)" : " more places)")));
   }
 
   private void document(Node root) {

@@ -1,4 +1,4 @@
-/** Dynamic configuration. */
+/** Dynamic configuration. Start with {@link io.holdfast.config.ConfigView}. */
 module io.holdfast.config {
   requires transitive io.holdfast.kv;
   requires com.github.benmanes.caffeine;

@@ -1,4 +1,8 @@
-/** The key/value API and its state machine. */
+/**
+ * The key/value API. Start with {@link io.holdfast.kv.Bucket}, which a {@link
+ * io.holdfast.kv.KeyValueStore} opens. Get a store from {@code RemoteStore} in {@code kv-net}, or
+ * from {@link io.holdfast.kv.store.InMemoryStore} in a test.
+ */
 module io.holdfast.kv {
   requires transitive org.jspecify;
   requires static micrometer.core;

@@ -1,4 +1,7 @@
-/** Leader election. */
+/**
+ * Leader election. Start with {@link io.holdfast.election.Elections}, or with {@link
+ * io.holdfast.election.Partitions} to spread work over processes.
+ */
 module io.holdfast.election {
   requires transitive io.holdfast.locks;
   requires static micrometer.core;

@@ -1,4 +1,7 @@
-/** Distributed locks and fencing helpers. */
+/**
+ * Distributed locks and fencing helpers. Start with {@link io.holdfast.locks.Locks} and {@link
+ * io.holdfast.locks.Mutex}, or with {@link io.holdfast.locks.Leases} for expiring keys and groups.
+ */
 module io.holdfast.locks {
   requires transitive io.holdfast.kv;
   requires transitive java.sql;

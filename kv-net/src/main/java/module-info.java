@@ -1,4 +1,7 @@
-/** The remote store and the NATS server. Only the server needs the Netty and bcrypt modules. */
+/**
+ * The remote store and the NATS server. Start with {@link io.holdfast.net.remote.RemoteStore}. Only
+ * the server needs the Netty and bcrypt modules.
+ */
 module io.holdfast.net {
   requires transitive io.holdfast.kv;
   requires com.fasterxml.jackson.core;

@@ -1,4 +1,4 @@
-/** Scheduled jobs. */
+/** Scheduled jobs. Start with {@link io.holdfast.schedule.Jobs}. */
 module io.holdfast.schedule {
   requires transitive io.holdfast.election;
   requires static micrometer.core;

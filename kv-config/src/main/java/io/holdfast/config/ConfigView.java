@@ -22,6 +22,17 @@ import java.util.function.UnaryOperator;
  * An in-memory view of the configuration in a bucket, kept current by a watch. Thread-safe; reads
  * never block or contact the store.
  *
+ * <pre>{@code
+ * Bucket settings = store.openOrCreateBucket(BucketConfig.of("settings"));
+ * try (ConfigView config = ConfigView.on(settings)) {
+ *   config.ready(Duration.ofSeconds(10));
+ *   ConfigValue<Integer> limit = config.value("limits.parallel", 8);
+ *   limit.subscribe(value -> System.out.println("the limit is " + value));
+ *   settings.put("limits.parallel", "16"); // Any process can change it.
+ *   awaitShutdown();
+ * }
+ * }</pre>
+ *
  * <p>The view always shows one revision of the bucket, so transactions appear atomically. Changes
  * arrive in revision order, and rapid changes may be merged. While the store is unreachable, the
  * view keeps the last known values and {@link #state} reports the outage. An expired key disappears

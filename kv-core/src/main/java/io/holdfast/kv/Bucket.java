@@ -10,6 +10,13 @@ import java.util.function.LongConsumer;
 /**
  * A named set of keys with revisions, history, conditional writes, TTLs and watches. Thread-safe.
  *
+ * <pre>{@code
+ * Bucket orders = store.openOrCreateBucket(BucketConfig.of("orders"));
+ * orders.create("order.42", Bytes.utf8("open")); // Fails if the key exists.
+ * Entry order = orders.get("order.42").orElseThrow();
+ * orders.update("order.42", Bytes.utf8("paid"), order.revision()); // Fails if it has changed.
+ * }</pre>
+ *
  * <p>Each {@code Async} method completes on a callback thread of the store, within the request
  * timeout, with a result or a {@link HoldfastException}. Invalid input throws {@link
  * InvalidArgumentException} immediately. The blocking variants throw the same exceptions. If the

@@ -16,6 +16,20 @@ import java.util.function.UnaryOperator;
 /**
  * The entry point for leader elections. Create one per process and close it at shutdown.
  * Thread-safe.
+ *
+ * <pre>{@code
+ * try (Elections elections = Elections.on(store)) {
+ *   // Returns at once. The task runs in each term, and is interrupted when the term ends.
+ *   elections.election("importer").runWhileLeader(Bytes.utf8("host-1"), term -> {
+ *     while (term.isLeader()) {
+ *       processBatch("inbox", term.epoch());
+ *     }
+ *   });
+ *   awaitShutdown();
+ * }
+ * }</pre>
+ *
+ * <p>The store usually comes from {@code RemoteStore.connect}, in {@code kv-net}. Close it last.
  */
 public interface Elections extends AutoCloseable {
   /** The default bucket name. */

@@ -11,6 +11,15 @@ import java.util.function.UnaryOperator;
  * The entry point for leases and group membership in one bucket. Create one per process and close
  * it at shutdown. Thread-safe. Futures complete on the scheduler's threads.
  *
+ * <pre>{@code
+ * try (Leases leases = Leases.on(store);
+ *     Lease lease = leases.grant(Duration.ofSeconds(10))) {
+ *   lease.keepAlive();
+ *   lease.put("uploads.42", Bytes.utf8("in progress")); // Removed when the lease ends.
+ *   awaitShutdown();
+ * }
+ * }</pre>
+ *
  * <p>A store without owned keys and transactions, such as plain NATS, supports only groups.
  */
 public interface Leases extends AutoCloseable {

@@ -14,6 +14,18 @@ import java.util.function.UnaryOperator;
  * The entry point for distributed locks. Create one per process and close it at shutdown.
  * Thread-safe.
  *
+ * <pre>{@code
+ * try (Locks locks = Locks.on(store)) {
+ *   try (MutexHandle held = locks.mutex("invoice/42").acquire(Duration.ofSeconds(10))) {
+ *     pay(42, held.token());
+ *   }
+ *   awaitShutdown();
+ *   locks.drain(Duration.ofSeconds(20)); // Lets the holders on other threads finish.
+ * }
+ * }</pre>
+ *
+ * <p>The store usually comes from {@code RemoteStore.connect}, in {@code kv-net}. Close it last.
+ *
  * <p>One {@linkplain #lease lease} keeps all holds and waiters of a client alive. It is created on
  * first use and renewed in the background. If it is lost, all holds are lost, and the next acquire
  * creates a new lease. Futures complete on the scheduler's threads.

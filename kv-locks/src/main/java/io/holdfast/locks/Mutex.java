@@ -13,6 +13,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A distributed mutual exclusion lock. Thread-safe.
  *
+ * <pre>{@code
+ * Mutex mutex = locks.mutex("invoice/42");
+ * String state = mutex.whileHeld(Duration.ofSeconds(10), held -> {
+ *   pay(42, held.token()); // Interrupted if the lock is lost.
+ *   return "paid";
+ * });
+ * }</pre>
+ *
+ * <p>The resource must reject a token that is older than one it has seen. The package {@link
+ * io.holdfast.locks.fencing} does that for databases, buckets and HTTP services.
+ *
  * <p>The store records at most one holder at any revision, and grants the lock only to a live
  * lease. A holder that is paused or disconnected for longer than its lease TTL may still be working
  * after it has lost the lock. Only the {@linkplain Hold#token fencing token} protects the resource

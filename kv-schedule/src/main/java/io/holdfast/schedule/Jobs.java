@@ -14,6 +14,15 @@ import java.util.function.UnaryOperator;
  * Schedules jobs across several processes so that only one of them runs each tick. Thread-safe;
  * create one per process and close it on shutdown.
  *
+ * <pre>{@code
+ * try (Jobs jobs = Jobs.on(store)) {
+ *   jobs.start(
+ *       Job.every("import", Duration.ofMinutes(5), run -> processBatch("inbox", run.token())));
+ *   awaitShutdown();
+ *   jobs.drain(Duration.ofMinutes(1)); // Lets an active run finish.
+ * }
+ * }</pre>
+ *
  * <p>The processes elect a leader, which runs all jobs, or they {@linkplain JobOptions#spread
  * spread} the jobs among them. Any process can trigger, pause or inspect a job, even without
  * calling {@link #start(Job...) start}. Those operations fail like those of a {@link

@@ -11,6 +11,15 @@ import org.springframework.core.annotation.AliasFor;
  * Runs a bean method while holding a lock. {@link CurrentToken} has its fencing token and its hold.
  * May be used as a meta-annotation.
  *
+ * <pre><code>
+ * class Invoices {
+ *   &#64;DistributedLock("invoice:#{#id}")
+ *   public void settle(long id) {
+ *     pay(id, CurrentToken.get());
+ *   }
+ * }
+ * </code></pre>
+ *
  * <p>The lock is acquired before the method's transaction begins. It is released when the method
  * has returned, the database transactions that are active in it have ended, and a {@link
  * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. A method

@@ -40,7 +40,7 @@ public final class ConfigOptions {
   /**
    * Selects the keys to watch. The default is all keys.
    *
-   * @param anyOf keys, or patterns such as {@code db.>}; see {@link Names#checkFilter}
+   * @param anyOf keys, or patterns such as {@code db.>}; see {@link io.holdfast.kv.Bucket}
    * @return a copy with this setting
    * @throws InvalidArgumentException if no filter is given or one is invalid
    */
@@ -113,7 +113,8 @@ public final class ConfigOptions {
    * @param name a name that is unique among the bucket's instances, such as the pod name
    * @param labels labels for selecting the instance, such as {@code zone=eu-1}
    * @return a copy with this setting
-   * @throws InvalidArgumentException if the name is not a valid key; see {@link Names#checkKey}
+   * @throws InvalidArgumentException if the name is not a valid key; see {@link
+   *     io.holdfast.kv.Bucket}
    */
   public ConfigOptions instance(String name, Map<String, String> labels) {
     return with(copy -> copy.instance = new Instance(name, new TreeMap<>(labels)));

@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 /**
  * Reads and writes the {@code .properties} format. Output has one line per key, in key order and
  * without a timestamp, so equal maps produce equal text.
+ *
+ * @hidden
  */
 public final class PropertiesText {
   private PropertiesText() {}

@@ -40,9 +40,9 @@ import java.util.function.LongConsumer;
  *   <li>{@link LeaseGoneException} if the owning lease has ended.
  * </ul>
  *
- * <p>{@link Names#checkKey} and {@link Names#checkFilter} define valid keys and filters. In a
- * filter, {@code *} matches one token and a final {@code >} matches one or more. A key is
- * <em>live</em> if its newest entry is a value rather than a delete or purge marker.
+ * <p>A key consists of nonempty, dot-separated tokens without spaces, control characters or
+ * wildcards. In a filter, {@code *} matches one token and a final {@code >} matches one or more. A
+ * key is <em>live</em> if its newest entry is a value rather than a delete or purge marker.
  *
  * <p>Revisions start at 1 and increase by one for each entry in the bucket. A rejected write
  * changes nothing and consumes no revision.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The immutable configuration of a bucket. Create one with {@link #builder} or {@link #of}.
  *
- * @param name the bucket name; see {@link Names#checkBucket}
+ * @param name the bucket name, of letters, digits, {@code _} and {@code -}
  * @param description free text, possibly empty; a store accepts up to 4096 UTF-8 bytes
  * @param history the number of entries retained per key, 1 to {@value #MAX_HISTORY}
  * @param ttl the age at which entries expire, at least 100 ms, or zero for no expiry

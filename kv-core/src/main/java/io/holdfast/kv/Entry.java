@@ -155,7 +155,7 @@ public sealed class Entry permits StoredEntry {
     return (long) Names.utf8Length(key) + traits.headers.block().length() + value.length;
   }
 
-  /** Compares by content, ignoring the extra fields of {@link StoredEntry}. */
+  /** Compares by content, ignoring the extra fields of a subclass. */
   @Override
   public final boolean equals(@Nullable Object other) {
     return other instanceof Entry that

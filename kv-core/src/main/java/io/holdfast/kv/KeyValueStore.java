@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A collection of buckets, held in memory, on local disk, in a cluster or on a remote server.
- * Thread-safe. {@link Bucket} describes the threading and exceptions common to all operations.
- * {@link Names#checkBucket} defines valid bucket names.
+ * Thread-safe. {@link Bucket} describes the threading and exceptions common to all operations. A
+ * bucket name consists of letters, digits, {@code _} and {@code -}.
  */
 public interface KeyValueStore extends AutoCloseable {
   /**

@@ -2,7 +2,11 @@ package io.holdfast.kv;
 
 import java.nio.charset.StandardCharsets;
 
-/** Validates bucket names, keys and filters (NATS ADR-6 and ADR-8). */
+/**
+ * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).
+ *
+ * @hidden
+ */
 public final class Names {
   /** The maximum length of a bucket name, in characters. */
   public static final int MAX_BUCKET_LENGTH = 250;

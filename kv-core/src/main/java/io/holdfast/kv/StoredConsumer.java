@@ -8,6 +8,7 @@ package io.holdfast.kv;
  * @param newestOnlyUpTo the revision up to which only each key's newest entry is delivered
  * @param delivered the number of deliveries up to {@code position}
  * @param position the revision up to which all entries are acknowledged
+ * @hidden
  */
 @Internal
 public record StoredConsumer(

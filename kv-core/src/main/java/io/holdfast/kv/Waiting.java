@@ -4,7 +4,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** Blocks on asynchronous results and unwraps their exceptions. */
+/**
+ * Blocks on asynchronous results and unwraps their exceptions.
+ *
+ * @hidden
+ */
 public final class Waiting {
   private Waiting() {}
 

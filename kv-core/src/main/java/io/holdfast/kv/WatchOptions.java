@@ -6,8 +6,8 @@ import java.util.List;
  * Selects what a watch delivers. Immutable; start with {@link #all}, {@link #key} or {@link
  * #matching}.
  *
- * @param filters one or more keys or patterns (see {@link Names#checkFilter}); an entry that
- *     matches several is delivered once
+ * @param filters one or more keys or patterns (see {@link Bucket}); an entry that matches several
+ *     is delivered once
  * @param start the starting point
  * @param markers whether to deliver delete and purge markers
  * @param values whether to deliver values; if false, entries contain {@link Bytes#EMPTY}

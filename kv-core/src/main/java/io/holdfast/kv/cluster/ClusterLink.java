@@ -9,6 +9,8 @@ import java.util.function.Function;
 /**
  * Lets the server of a node talk to the servers of the other nodes, apart from consensus traffic.
  * Thread-safe and non-blocking.
+ *
+ * @hidden
  */
 @Internal
 public interface ClusterLink {

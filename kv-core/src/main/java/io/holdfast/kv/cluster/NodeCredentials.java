@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param users a digest that is equal on nodes with the same users, or empty if it serves no
  *     clients
  * @param previousPasswords by user, the clients that logged in with a previous password
+ * @hidden
  */
 @Internal
 public record NodeCredentials(

@@ -8,6 +8,7 @@ import io.holdfast.kv.Internal;
  * @param node the node's name
  * @param kind one of the constants; readers ignore a kind that they do not know
  * @param text the description for operators
+ * @hidden
  */
 @Internal
 public record NodeFinding(String node, String kind, String text) {

@@ -13,6 +13,7 @@ import java.util.List;
  * @param refusal why it refuses its files on disk, or empty
  * @param now its certificates for peers
  * @param next the certificates that it would use after a restart
+ * @hidden
  */
 @Internal
 public record RestartReport(
@@ -38,6 +39,7 @@ public record RestartReport(
    *
    * @param chain its certificate, and the CAs that lead to it
    * @param authorities the CAs that it trusts
+   * @hidden
    */
   public record Trust(List<String> chain, List<String> authorities) {
     /** That of a node whose peer connections have no TLS. */

@@ -6,7 +6,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Formats and parses durations for messages, options and configuration files. */
+/**
+ * Formats and parses durations for messages, options and configuration files.
+ *
+ * @hidden
+ */
 public final class DurationText {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -9,6 +9,8 @@ import java.time.Duration;
  *
  * <p>Thread-safe. No lock is held while the task runs. Runs never overlap, and none starts after
  * {@link #close} returns.
+ *
+ * @hidden
  */
 public final class Repeating implements AutoCloseable {
   private static final Log log = Log.of(Repeating.class);

@@ -6,8 +6,7 @@ import java.util.concurrent.Executor;
 /**
  * Supplies threads and timers to locks, elections and other recipes. Thread-safe.
  *
- * <p>{@link #execute} never runs a task on the calling thread, and tasks may run concurrently. Use
- * {@link Mailbox} for serial execution.
+ * <p>{@link #execute} never runs a task on the calling thread, and tasks may run concurrently.
  *
  * <p>After shutdown, {@link #execute} throws {@link
  * java.util.concurrent.RejectedExecutionException} and {@link #schedule} drops the task. Neither

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A thread-safe, lock-free view of one bucket's applied state. Readers never observe a partial
  * transaction. This is advanced API.
+ *
+ * @hidden
  */
 public interface BucketView {
   /** Returns the bucket's name and incarnation. */

@@ -1,6 +1,10 @@
 package io.holdfast.kv.watch;
 
-/** How a store got its quota. The order is part of the snapshot format, so only append. */
+/**
+ * How a store got its quota. The order is part of the snapshot format, so only append.
+ *
+ * @hidden
+ */
 public enum QuotaSource {
   /**
    * The store follows the rules of the first release: no default, no reserve for locks and no

@@ -1,6 +1,10 @@
 package io.holdfast.kv.watch;
 
-/** Receives the entries that buckets republish. */
+/**
+ * Receives the entries that buckets republish.
+ *
+ * @hidden
+ */
 @FunctionalInterface
 public interface RepublishListener {
   /**

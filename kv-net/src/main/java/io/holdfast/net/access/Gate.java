@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are
  * verified on a small thread pool, round-robin by client address, so that a flood from one address
  * does not delay others. A password is hashed once, however many clients present it.
+ *
+ * @hidden
  */
 public final class Gate implements AutoCloseable {
   private static final long SHARING_MILLIS = 500;

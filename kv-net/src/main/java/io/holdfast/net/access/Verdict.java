@@ -2,12 +2,17 @@ package io.holdfast.net.access;
 
 import java.time.Duration;
 
-/** The result of authenticating a {@link Login}. */
+/**
+ * The result of authenticating a {@link Login}.
+ *
+ * @hidden
+ */
 public sealed interface Verdict {
   /**
    * Authentication succeeded.
    *
    * @param identity the authenticated client
+   * @hidden
    */
   record Admitted(Identity identity) implements Verdict {}
 
@@ -16,6 +21,7 @@ public sealed interface Verdict {
    *
    * @param toldAfter how long to delay the response; grows with repeated failures of the address or
    *     user name
+   * @hidden
    */
   record Refused(Duration toldAfter) implements Verdict {}
 }

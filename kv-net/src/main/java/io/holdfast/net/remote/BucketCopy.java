@@ -33,6 +33,8 @@ import java.util.function.LongConsumer;
 /**
  * Copies a bucket with its history and settings between two {@link RemoteStore}s, for {@code
  * holdfast kv copy}. Single-use.
+ *
+ * @hidden
  */
 @Internal
 public final class BucketCopy {
@@ -46,6 +48,7 @@ public final class BucketCopy {
    * @param lastRevision the target's last revision
    * @param revisionsKept whether the entries kept their revisions and times, as they do on Holdfast
    * @param warnings what was not copied
+   * @hidden
    */
   public record Result(
       long entries, long lastRevision, boolean revisionsKept, List<String> warnings) {}

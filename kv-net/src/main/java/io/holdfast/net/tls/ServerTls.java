@@ -24,6 +24,8 @@ import javax.net.ssl.SSLException;
  * netty-tcnative-boringssl-static} is on the class path and behaves like the JDK, because the JDK's
  * handshakes are too slow for all clients of a failed node to reconnect within their leases.
  * Immutable.
+ *
+ * @hidden
  */
 public final class ServerTls {
   static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");

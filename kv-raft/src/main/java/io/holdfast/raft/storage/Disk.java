@@ -9,6 +9,8 @@ import java.util.List;
 /**
  * A thread-safe file system abstraction. Data is durable only after {@link DiskFile#sync}, and file
  * names only after {@link #syncFolder}. This is advanced API for injecting faults in tests.
+ *
+ * @hidden
  */
 public interface Disk {
   /**
@@ -46,7 +48,11 @@ public interface Disk {
   /** Returns the available space in bytes, or {@link Long#MAX_VALUE} if unknown. */
   long usableBytes(Path folder);
 
-  /** An open file that supports one writer and concurrent readers. */
+  /**
+   * An open file that supports one writer and concurrent readers.
+   *
+   * @hidden
+   */
   interface DiskFile extends Closeable {
     /** Returns the size in bytes. */
     long size() throws IOException;
@@ -69,7 +75,11 @@ public interface Disk {
     void sync() throws IOException;
   }
 
-  /** Thrown when the file system is out of space. */
+  /**
+   * Thrown when the file system is out of space.
+   *
+   * @hidden
+   */
   final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -11,6 +11,8 @@ import java.util.Optional;
 /**
  * Caches the member list so that a restarted node can find its peers before replaying the log. If
  * the file is missing or corrupt, the startup configuration is used. Thread-safe.
+ *
+ * @hidden
  */
 public final class PeersFile {
   static final String NAME = "peers";
@@ -20,7 +22,11 @@ public final class PeersFile {
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"
   private static final int VERSION = 1;
 
-  /** An encoded member list and its version, which starts at 1. */
+  /**
+   * An encoded member list and its version, which starts at 1.
+   *
+   * @hidden
+   */
   public record Peers(long version, String text) {}
 
   private final AtomicFile file;

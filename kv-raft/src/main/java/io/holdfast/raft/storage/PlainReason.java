@@ -8,7 +8,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Describes I/O errors without exception class names. */
+/**
+ * Describes I/O errors without exception class names.
+ *
+ * @hidden
+ */
 public final class PlainReason {
   private PlainReason() {}
 

@@ -1,6 +1,10 @@
 package io.holdfast.raft.storage;
 
-/** Whether missing files are expected or indicate data loss. */
+/**
+ * Whether missing files are expected or indicate data loss.
+ *
+ * @hidden
+ */
 public enum Presence {
   /** The directory is not yet initialized, so missing files are created. */
   MAY_BE_NEW,

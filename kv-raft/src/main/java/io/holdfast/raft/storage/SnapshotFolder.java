@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably
  * renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
+ *
+ * @hidden
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Log LOG = Log.of(SnapshotFolder.class);
@@ -53,6 +55,7 @@ public final class SnapshotFolder implements AutoCloseable {
    * @param lastIncludedIndex the last log index included
    * @param lastIncludedTerm the term of that entry
    * @param opaque caller-defined data, such as the Raft configuration; not copied
+   * @hidden
    */
   @SuppressWarnings("ArrayRecordComponent") // carried from codec to codec, never compared
   public record Meta(long lastIncludedIndex, long lastIncludedTerm, byte[] opaque) {
@@ -346,7 +349,11 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** A durable snapshot. Immutable; usable by any thread. */
+  /**
+   * A durable snapshot. Immutable; usable by any thread.
+   *
+   * @hidden
+   */
   public interface Snapshot {
     /** Returns the metadata. */
     Meta meta();
@@ -373,7 +380,11 @@ public final class SnapshotFolder implements AutoCloseable {
     default void release() {}
   }
 
-  /** A snapshot being written. Confined to one thread at a time. */
+  /**
+   * A snapshot being written. Confined to one thread at a time.
+   *
+   * @hidden
+   */
   public interface Draft extends AutoCloseable {
     /**
      * Returns the output stream, which need not be closed. Writes may throw {@link

@@ -13,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses.
  * Thread-safe.
+ *
+ * @hidden
  */
 public final class WatchedDisk extends ForwardingDisk {
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -23,7 +25,11 @@ public final class WatchedDisk extends ForwardingDisk {
     super(disk);
   }
 
-  /** A pending operation, compared by identity. */
+  /**
+   * A pending operation, compared by identity.
+   *
+   * @hidden
+   */
   public static final class Call {
     private final String what;
     private final Path file;

@@ -50,6 +50,31 @@ class TypeShapesIT {
         "programs written for " + Build.LATEST + " no longer compile; restore these types");
   }
 
+  @Test
+  void shouldAddNoPublicTypeToAPackageThatIsOnlyMarkedInternal() throws Exception {
+    var added = typesOfMarkedPackages(Build.CURRENT);
+    assertFalse(added.isEmpty(), "no package is marked @Internal");
+    added.removeAll(typesOfMarkedPackages(Build.LATEST));
+
+    assertEquals(
+        List.of(),
+        added,
+        "a release would freeze these types; move them to a package named 'internal'");
+  }
+
+  private static List<String> typesOfMarkedPackages(Build build) throws Exception {
+    var names = new ArrayList<String>();
+    try (URLClassLoader loader = build.loaderWithOptionalLibraries()) {
+      for (String name : classNames(build)) {
+        Class<?> type = Class.forName(name, false, loader);
+        if (isApi(type) && isInMarkedPackage(type)) {
+          names.add(name);
+        }
+      }
+    }
+    return names;
+  }
+
   private static List<String> classNames(Build build) throws IOException {
     var names = new ArrayList<String>();
     for (Path library : build.libraries()) {
@@ -89,10 +114,13 @@ class TypeShapesIT {
 
   /** The commands and requests of the protocols are enums and sealed types in such packages. */
   private static boolean mayGrow(Class<?> type) throws IOException {
+    return !type.isRecord() && isInMarkedPackage(type);
+  }
+
+  private static boolean isInMarkedPackage(Class<?> type) throws IOException {
     // Reflection cannot see @Internal, which is not retained at run time.
     try (InputStream info = type.getResourceAsStream("package-info.class")) {
-      return !type.isRecord()
-          && info != null
+      return info != null
           && new String(info.readAllBytes(), StandardCharsets.ISO_8859_1)
               .contains("Lio/holdfast/kv/Internal;");
     }

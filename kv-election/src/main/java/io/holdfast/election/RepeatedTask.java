@@ -11,6 +11,9 @@ public interface RepeatedTask {
    * to the full TTL. If all calls of a worker keep failing while those of another succeed, its
    * partitions move.
    *
+   * <p>The calls of one ownership share the hold, so {@link Hold#onLost} here adds a listener at
+   * every call. Check {@link Hold#held} instead.
+   *
    * @param partition the partition's name
    * @param hold the ownership; fence writes with its {@linkplain Hold#token token}
    * @return true to be called again immediately, or false if there was nothing to do

@@ -127,7 +127,8 @@ public interface Locks extends AutoCloseable {
    * Returns a semaphore, without contacting the store.
    *
    * @param name a name as for {@link #mutex}
-   * @param permits 1 to {@value Semaphore#MAX_PERMITS}, the same for all callers
+   * @param permits 1 to {@value Semaphore#MAX_PERMITS}; the same for all callers, unless they use
+   *     {@link Semaphore#allowingOtherSizes}
    * @return the semaphore
    * @throws io.holdfast.kv.InvalidArgumentException if an argument is invalid, or the store
    *     supports only mutexes

@@ -3,7 +3,12 @@ package io.holdfast.spring;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 
-/** Published when this instance starts or stops leading its application, in strict alternation. */
+/**
+ * Published when this instance starts or stops leading its application, in strict alternation.
+ *
+ * <p>Listeners must return soon and must not throw, or later listeners miss {@link Revoked}. Work
+ * that a listener starts should check {@code term.isLeader()}.
+ */
 public sealed interface LeadershipEvent {
   /** {@return the term that started or ended} */
   Leadership term();

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,32 +19,39 @@ final class MapOrderNote {
   private MapOrderNote() {}
 
   static void print(PrintWriter err, Collection<String> keys) {
-    var withPattern = new TreeMap<String, String>();
-    forEachEntry(
-        keys,
-        (map, entry) -> {
-          if (entry.contains("*")) {
-            withPattern.putIfAbsent(SettingKeys.relaxed(map), map);
-          }
-        });
+    if (keys.stream().noneMatch(key -> key.contains("*"))) {
+      return;
+    }
     var entries = new HashMap<String, Set<String>>();
     forEachEntry(
         keys,
-        (map, entry) -> {
-          String name = SettingKeys.relaxed(map);
-          if (withPattern.containsKey(name)) {
-            entries.computeIfAbsent(name, first -> new HashSet<>()).add(entry);
+        (map, entry) ->
+            entries.computeIfAbsent(SettingKeys.relaxed(map), first -> new HashSet<>()).add(entry));
+    Predicate<String> hasSeveral =
+        map -> entries.getOrDefault(SettingKeys.relaxed(map), Set.of()).size() > 1;
+    var withPattern = new TreeMap<String, String>();
+    forEachEntry(
+        keys,
+        (parent, entry) -> {
+          if (entry.contains("*")) {
+            String map = parent;
+            // Without brackets, a pattern such as com.shop* can begin at any dot.
+            while (!entry.startsWith("[")
+                && !hasSeveral.test(map)
+                && map.lastIndexOf('.') > map.lastIndexOf(']')) {
+              map = map.substring(0, map.lastIndexOf('.'));
+            }
+            if (hasSeveral.test(map)) {
+              withPattern.putIfAbsent(SettingKeys.relaxed(map), map);
+            }
           }
         });
-    withPattern.forEach(
-        (name, map) -> {
-          if (entries.getOrDefault(name, Set.of()).size() > 1) {
-            err.println(
-                TerminalText.line(
-                    "note: the order of the patterns in %s is lost: use a list if it matters"
-                        .formatted(map.isEmpty() ? "the top level" : "'" + map + "'")));
-          }
-        });
+    for (String map : withPattern.values()) {
+      err.println(
+          TerminalText.line(
+              "note: the order of the patterns in %s is lost: use a list if it matters"
+                  .formatted(map.isEmpty() ? "the top level" : "'" + map + "'")));
+    }
   }
 
   /** Passes each element of each key, after the name of the map that contains it. */

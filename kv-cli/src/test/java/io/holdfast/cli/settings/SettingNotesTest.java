@@ -54,6 +54,8 @@ class SettingNotesTest {
     "a[/**] a.home, a",
     "a.[/**] a[/x], a",
     "a.get* a.put, a",
+    "a.com.x* a.org.y*, a",
+    "a.com.x* b, ''",
     "myMap[/**] my-map[/x], myMap",
     "a.0[/**].b[x*] a.0[/**].b.y, a.0[/**].b",
     "a[/**].role a[/**].verb b, ''",

@@ -120,7 +120,7 @@ holdfast_size_initial_heap() {
 
 # Succeeds if the JVM options $1 ask for an initial heap above a client's maximum, and sets holdfast_bytes to its size.
 holdfast_exceeds_client_heap() {
-  [[ " $1" =~ .*[[:space:]](-Xms|-XX:InitialHeapSize=)([0-9]+[kKmMgGtT]?) ]] &&
+  [[ " ${1//[\"\']/}" =~ .*[[:space:]](-Xms|-XX:InitialHeapSize=)([0-9]+[kKmMgGtT]?) ]] &&
     holdfast_parse_size "${BASH_REMATCH[2]}" && ((holdfast_bytes > 256 << 20))
 }
 
@@ -205,7 +205,8 @@ holdfast_launch() {
       holdfast_options+=("$holdfast_serial" "$holdfast_client_max" -XX:TieredStopAtLevel=1)
       if holdfast_exceeds_client_heap "$holdfast_user_options"; then
         holdfast_size_initial_heap 256
-        holdfast_options+=("$holdfast_initial")
+        # The JVM would warn on standard output that an inherited -Xmn no longer fits.
+        holdfast_options+=("$holdfast_initial" -Xlog:gc+ergo=off)
       fi
       ;;
   esac

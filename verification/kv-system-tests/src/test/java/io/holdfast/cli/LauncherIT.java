@@ -237,6 +237,7 @@ class LauncherIT {
   @CsvSource({
     "lock, JAVA_TOOL_OPTIONS, -Xms512m -Xmx512m, 256, 256",
     "elect, JDK_JAVA_OPTIONS, -XX:InitialHeapSize=1g, 256, 256",
+    "lock, JDK_JAVA_OPTIONS, \"-Xms1g\" -Xmn512m, 256, 256",
     "status, _JAVA_OPTIONS, -Xms512m, 512, 512",
     "kv, HOLDFAST_JAVA_OPTS, -Xms512m, 512, 512",
     "config, HOLDFAST_JAVA_OPTS, -Xms512m -Xmx1g, 512, 1024",
@@ -256,6 +257,7 @@ class LauncherIT {
     assertEquals(0, launch(Map.of(variable, options), command).waitFor(), Files.readString(notes));
 
     String flags = Files.readString(notes);
+    assertFalse(flags.contains("[gc,ergo"), flags);
     assertTrue(flags.contains("InitialHeapSize=" + (initialMib << 20) + " "), flags);
     assertTrue(flags.contains("MaxHeapSize=" + (maxMib << 20) + " "), flags);
   }

@@ -55,15 +55,19 @@ abstract class ChangeCommand extends BucketCommand {
     return unset.contains(key) || written.stream().anyMatch(each -> key(each).equals(key));
   }
 
-  /** Names the stored keys that hide the written settings or mix with them. */
-  final void noteOverlap(Bucket bucket) throws InterruptedException {
+  /**
+   * Returns an action that names the stored keys that hide the written settings or mix with them.
+   * The keys are read now, so that a failed read cannot follow a successful write.
+   */
+  final Runnable overlapNote(Bucket bucket) throws InterruptedException {
     List<String> keys = written.stream().map(ChangeCommand::key).toList();
-    if (!keys.isEmpty()) {
-      var kept = new HashSet<>(ConfigWriter.on(bucket).snapshot().keys());
-      keys.forEach(kept::remove);
-      unset.forEach(kept::remove);
-      OverlapNote.ofArguments(keys).print(err(), kept.stream());
+    if (keys.isEmpty()) {
+      return () -> {};
     }
+    var kept = new HashSet<>(bucket.keys().items());
+    keys.forEach(kept::remove);
+    unset.forEach(kept::remove);
+    return () -> OverlapNote.ofArguments(keys).print(err(), kept.stream());
   }
 
   private static String key(String assignment) {

@@ -73,9 +73,11 @@ final class StageCommand extends ChangeCommand {
     } else {
       ConfigEdit edit = edit(bucket);
       ConfigDiff change = edit.preview();
-      noteOverlap(bucket);
+      Runnable note = overlapNote(bucket);
       Audience audience = audience(EVERYONE);
-      print(change, rollout.stage(edit, audience), audience);
+      long revision = rollout.stage(edit, audience);
+      note.run();
+      print(change, revision, audience);
     }
     return ExitCode.DONE;
   }

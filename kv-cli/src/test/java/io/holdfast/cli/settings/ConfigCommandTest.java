@@ -100,6 +100,16 @@ class ConfigCommandTest {
   }
 
   @Test
+  void shouldPrintOnlyTheErrorOfAFailedWrite() {
+    config.done("set", "app", "hosts=a");
+    config.done("stage", "app", "port=1");
+
+    assertEquals(1, config.run("stage", "app", "hosts.2=b", "--json"));
+
+    assertTrue(config.errors().startsWith("{"), config.errors());
+  }
+
+  @Test
   void shouldNoteThatImportedPatternsLoseTheirOrder() throws Exception {
     config.done("import", "app", file("a.yaml", "paths: {'[/admin/**]': staff, '[/**]': all}"));
 

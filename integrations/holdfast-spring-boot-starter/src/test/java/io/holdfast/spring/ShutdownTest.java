@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.election.Elections;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
@@ -22,6 +24,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -163,6 +166,25 @@ class ShutdownTest {
 
       assertEquals(1, log.count("WARN", "of-handle"));
       assertEquals(1, log.count("WARN", "of-stage"));
+    }
+  }
+
+  @Test
+  void shouldDrainTheLocksOfAParentWithoutTheStarter() throws Exception {
+    try (var log = new CapturedLog()) {
+      try (var parent = new GenericApplicationContext()) {
+        parent.registerBean(KeyValueStore.class, () -> InMemoryStore.open());
+        parent.registerBean(Locks.class, () -> Locks.on(parent.getBean(KeyValueStore.class)));
+        parent.refresh();
+        new SpringApplicationBuilder(Applications.Starter.class)
+            .parent(parent)
+            .web(WebApplicationType.NONE)
+            .registerShutdownHook(false)
+            .run("--holdfast.shutdown-timeout=10ms", "--spring.application.name=shop");
+        assertTrue(parent.getBean(Locks.class).mutex("of-parent").tryAcquire().isPresent());
+      }
+
+      assertEquals(1, log.count("still held at shutdown", "of-parent"));
     }
   }
 }

@@ -26,14 +26,13 @@ import io.holdfast.spring.internal.task.PartitionsLifecycle;
 import io.holdfast.spring.internal.task.TaskObservations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -108,11 +107,20 @@ public class HoldfastAutoConfiguration {
         registry ? integrations.detectingCollisions(options, context.getEnvironment()) : options);
   }
 
-  /** A child context must not drain its parent's client. */
   @Bean
-  @ConditionalOnBean(value = Locks.class, search = SearchStrategy.CURRENT)
-  LockDrain holdfastLockDrain(Locks locks, Defaults defaults, HoldfastProperties properties) {
-    return new LockDrain(locks, properties.shutdownTimeout(), defaults.options().closeTimeout());
+  LockDrain holdfastLockDrain(
+      Locks locks,
+      Defaults defaults,
+      HoldfastProperties properties,
+      ConfigurableBeanFactory beans) {
+    BeanFactory parent = beans.getParentBeanFactory();
+    LockDrain ofParent =
+        parent == null ? null : parent.getBeanProvider(LockDrain.class).getIfAvailable();
+    return new LockDrain(
+        locks,
+        properties.shutdownTimeout(),
+        defaults.options().closeTimeout(),
+        ofParent != null && ofParent.locks() == locks);
   }
 
   @Bean

@@ -16,8 +16,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Lets lock holders finish on shutdown. As an initializer it is created before the application's
  * beans, except those that the web server or a post-processor needs. So it is destroyed after them,
  * and they can use locks until the end.
+ *
+ * @param inherited whether a parent context drains the same client, which must then stay open
  */
-record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
+record LockDrain(Locks locks, Duration timeout, Duration closeTimeout, boolean inherited)
     implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
   private static final Log log = Log.of(LockDrain.class);
 
@@ -26,6 +28,9 @@ record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
 
   @Override
   public void destroy() throws InterruptedException, ExecutionException {
+    if (inherited) {
+      return;
+    }
     try {
       DrainReport report =
           locks

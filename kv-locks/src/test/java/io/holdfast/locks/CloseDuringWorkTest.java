@@ -120,4 +120,28 @@ class CloseDuringWorkTest {
     assertFalse(work.isDone());
     assertEquals(List.of(), world.keys(">"));
   }
+
+  @Test
+  void shouldRetryTheRemovalOfHandlesAndTickets() {
+    start(alice.locks.mutex("a"), work);
+    alice.acquire("plain");
+    bob.acquire("busy");
+    var unused = alice.queue("busy");
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+
+    assertTrue(world.time.runUntil(alice.locks.closeAsync()::isDone, ofSeconds(1)));
+
+    assertEquals(List.of(), world.keys("queue.>"));
+    assertEquals(List.of("lock.a", "lock.busy"), world.keys("lock.>"));
+  }
+
+  @Test
+  void shouldStopRetryingWhenTheLeaseHasExpired() {
+    start(alice.locks.mutex("a"), work);
+    alice.acquire("plain");
+    alice.link.cut();
+
+    assertTrue(world.time.runUntil(alice.locks.closeAsync()::isDone, ofSeconds(20)));
+  }
 }

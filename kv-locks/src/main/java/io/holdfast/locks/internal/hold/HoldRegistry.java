@@ -71,7 +71,8 @@ public final class HoldRegistry {
         ending.add(held.releaseAbandoned());
       }
     }
-    if (!working.isEmpty()) {
+    // The client of a leader, job or partition has already used up its time to wait.
+    if (working.stream().anyMatch(held -> held.work.isTask())) {
       ending.add(session.finishCleanups());
     }
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));

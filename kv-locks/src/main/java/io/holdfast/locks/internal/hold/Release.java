@@ -172,7 +172,7 @@ final class Release {
   private void tryAgain(Throwable error) {
     if (error instanceof NotFoundException) {
       done.accept(ReleaseOutcome.LOST);
-    } else if (ended.get() != null) {
+    } else if (!session.cleanups.shouldRetry(ended.get(), error)) {
       gone();
     } else {
       if (!Session.isRetryable(error)) {

@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.locks.LossReason;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -37,5 +38,14 @@ public final class Cleanups {
   /** Returns whether {@link #finish} was called. */
   boolean isFinishing() {
     return finished != null;
+  }
+
+  /**
+   * Returns whether to retry after an error, in a lease that has {@code ended} unless that is null.
+   */
+  public boolean shouldRetry(@Nullable LossReason ended, Throwable error) {
+    boolean awaited = finished != null && !finished.isDone();
+    return ended == null
+        || (awaited && ended instanceof LossReason.Closed && Session.isRetryable(error));
   }
 }

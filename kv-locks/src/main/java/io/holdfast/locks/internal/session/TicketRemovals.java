@@ -140,7 +140,10 @@ public final class TicketRemovals {
 
     private void retry(FairLimiter.Permit permit, Throwable error) {
       permit.release();
-      drop(removal -> removal.term().ended() != null || error instanceof NotFoundException);
+      drop(
+          removal ->
+              !session.cleanups.shouldRetry(removal.term().ended(), error)
+                  || error instanceof NotFoundException);
       if (!removals.isEmpty()) {
         session.after(backoff.next(), this::submit);
       }

@@ -3,7 +3,7 @@ package io.holdfast.junit;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.internal.AbandonedLeases;
+import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.LockLayout;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ final class HeldLocks {
         // A released lock's entry has no owner, and an application's key has no attempt header.
         if (entry.owner().isPresent()
             && LockLayout.isHoldOrTicket(entry.headers())
-            && !AbandonedLeases.contains(entry.owner().get())) {
+            && !ExpiringHolds.contains(entry.headers().first(LockLayout.ATTEMPT).orElseThrow())) {
           held.add(
               name.equals(LockLayout.LOCKS_BUCKET) ? nameIn(entry) : nameIn(entry) + " in " + name);
         }

@@ -9,6 +9,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
@@ -195,6 +196,24 @@ class HoldfastTestTest {
   @Test
   void shouldPassATestThatClosesItsClientDuringATask() {
     Ran.of(ClosedDuringTask.class).shouldHavePassed(1);
+  }
+
+  @HoldfastTest(mayKeepWatches = true)
+  static class CancelledAtMaximumTime {
+    @Test
+    void leaves(KeyValueStore store, HoldfastTime time) {
+      Locks.on(store, LocksOptions.on(time).leaseTtl(Duration.ofMinutes(5)))
+          .mutex("a")
+          .atMost(Duration.ofMillis(100))
+          .whileHeldAsync(LONG, held -> new CompletableFuture<>())
+          .exceptionally(lost -> null)
+          .join();
+    }
+  }
+
+  @Test
+  void shouldPassATestWhoseCancelledStageIsInItsMargin() {
+    Ran.of(CancelledAtMaximumTime.class).shouldHavePassed(1);
   }
 
   @HoldfastTest

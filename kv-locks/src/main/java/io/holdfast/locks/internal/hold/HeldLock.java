@@ -5,6 +5,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -41,12 +42,12 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private static final Log log = Log.of(HeldLock.class);
 
   final HoldWork work = new HoldWork(this);
+  final String attempt;
 
   private final HoldRegistry registry;
   private final Session session;
   private final SessionLease lease;
   private final HoldKeys keys;
-  private final String attempt;
   private final RequesterId requester;
   private final FencingToken token;
   private final HoldSpan span;
@@ -356,7 +357,9 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
       mailbox.execute(this::releaseEntry);
     } else if (before instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
-      if (lost.reason() instanceof LossReason.TimeUp && !work.isRunning()) {
+      if (work.isRunning()) {
+        ExpiringHolds.add(attempt);
+      } else if (lost.reason() instanceof LossReason.TimeUp) {
         mailbox.execute(() -> stopped(lost.reason()));
       }
     }

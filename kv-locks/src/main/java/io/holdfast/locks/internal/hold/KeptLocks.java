@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
-import io.holdfast.kv.internal.AbandonedLeases;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
@@ -61,7 +61,7 @@ public final class KeptLocks {
               stopped -> stopped ? handOver(held) : DONE, session::postUrgent);
       if (held.work.isTask()) {
         handOvers.put(held, handOver);
-        AbandonedLeases.add(held.owner());
+        ExpiringHolds.add(held.attempt);
       }
     }
     tasks = Map.copyOf(handOvers);

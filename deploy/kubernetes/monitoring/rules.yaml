@@ -1,4 +1,4 @@
-# A copy of deploy/monitoring/alerts.yml, written by build/kubernetes/copy-rules.
+# A copy of deploy/monitoring/alerts.yml, written by verification/kubernetes/copy-rules.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -22,7 +22,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** Tests the lock registry. {@code build/spring/registry} covers Spring Integration 7. */
+/** Tests the lock registry. {@code verification/spring/registry} covers Spring Integration 7. */
 @Timeout(30)
 class LockRegistryTest {
   private static ConfigurableApplicationContext context;

@@ -44,4 +44,4 @@ for (kind, name), resource in objects.items():
     print(f"valid: {kind} {name}")
 
 if objects["PrometheusRule", "holdfast"]["spec"] != yaml.safe_load(pathlib.Path("deploy/monitoring/alerts.yml").read_text()):
-    sys.exit("deploy/kubernetes/monitoring/rules.yaml differs from deploy/monitoring/alerts.yml: run build/kubernetes/copy-rules")
+    sys.exit("deploy/kubernetes/monitoring/rules.yaml differs from deploy/monitoring/alerts.yml: run verification/kubernetes/copy-rules")

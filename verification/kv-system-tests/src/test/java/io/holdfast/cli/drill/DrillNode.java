@@ -2,7 +2,7 @@ package io.holdfast.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.cli.ServerProcess;
+import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.OwnAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

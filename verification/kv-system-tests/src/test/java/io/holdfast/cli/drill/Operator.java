@@ -2,8 +2,8 @@ package io.holdfast.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.cli.ServerProcess;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

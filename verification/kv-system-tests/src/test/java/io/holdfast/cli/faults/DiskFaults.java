@@ -1,8 +1,8 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.cli.ServerProcess;
 import io.holdfast.cli.faults.Fault.Injected;
 import io.holdfast.cli.faults.Fault.VoidException;
+import io.holdfast.support.ServerProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

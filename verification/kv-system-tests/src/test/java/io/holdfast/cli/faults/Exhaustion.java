@@ -1,6 +1,5 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.cli.ServerProcess;
 import io.holdfast.cli.faults.Fault.Injected;
 import io.holdfast.cli.faults.Fault.VoidException;
 import io.holdfast.kv.Bucket;
@@ -9,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.support.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package io.holdfast.cli.faults;
 
 import io.holdfast.cli.Holdfast;
-import io.holdfast.cli.ServerProcess;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterStatus;
@@ -9,6 +8,7 @@ import io.holdfast.kv.cluster.ClusterStatus.Role;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.holdfast.cli.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.cli.FaultyLog;
+import io.holdfast.support.FaultyLog;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 

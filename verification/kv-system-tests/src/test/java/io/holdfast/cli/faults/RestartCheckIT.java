@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.cli.ServerProcess;
+import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.holdfast.cli.settings;
 
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.kv.Filters;
+import io.holdfast.cli.settings.format.SettingsFormat;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;

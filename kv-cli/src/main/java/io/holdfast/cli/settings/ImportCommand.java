@@ -1,6 +1,8 @@
 package io.holdfast.cli.settings;
 
 import io.holdfast.cli.kv.BucketCommand;
+import io.holdfast.cli.settings.format.SettingsFiles;
+import io.holdfast.cli.settings.format.SettingsFormat;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.ConfigChange;

@@ -1,5 +1,6 @@
 package io.holdfast.cli.settings;
 
+import io.holdfast.cli.settings.format.SettingKeys;
 import io.holdfast.cli.support.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * {@code routes.0.id}, and {@code limits[eu.west]} becomes {@code limits.eu.west}. A list becomes
  * one comma-separated value if that is unambiguous, and otherwise one key per element.
  */
-final class SettingKeys {
+public final class SettingKeys {
   private static final Pattern ELEMENT = Pattern.compile("(.*[^.])\\[(\\d{1,9})]");
 
   /** The brackets that can be dropped without changing the map key that Spring binds. */
@@ -53,12 +53,12 @@ final class SettingKeys {
   }
 
   /** Returns the form in which Spring compares names, so that maxSize equals max-size. */
-  static String relaxed(String key) {
+  public static String relaxed(String key) {
     return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
   }
 
   /** Like {@link #relaxed}, for a key that may be spelled with brackets. */
-  static String canonical(String key) {
+  public static String canonical(String key) {
     return relaxed(withoutBrackets(key)).replace(".[", "[");
   }
 

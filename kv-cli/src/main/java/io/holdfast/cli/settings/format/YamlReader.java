@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.raft.storage.PlainReason;
@@ -13,22 +13,22 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Reads a settings file, and the files beside it that belong to its profiles. Single-use. */
-final class SettingsFiles {
+public final class SettingsFiles {
   private final SettingsFormat format;
   private final Consumer<String> notes;
   private final List<Assignment> retyped = new ArrayList<>();
 
-  SettingsFiles(SettingsFormat format, Consumer<String> notes) {
+  public SettingsFiles(SettingsFormat format, Consumer<String> notes) {
     this.format = format;
     this.notes = notes;
   }
 
-  static String source(String file) {
+  public static String source(String file) {
     return file.equals("-") ? "standard input" : file;
   }
 
   /** Reads {@code file}, or standard input if it is {@code -}. */
-  SortedMap<String, String> read(String file, List<String> requested) {
+  public SortedMap<String, String> read(String file, List<String> requested) {
     List<List<Assignment>> main = documents(file);
     var profiles = new Profiles(requested, main);
     var selected = new ArrayList<>(profiles.select(main));

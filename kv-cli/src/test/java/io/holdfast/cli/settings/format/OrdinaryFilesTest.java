@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;

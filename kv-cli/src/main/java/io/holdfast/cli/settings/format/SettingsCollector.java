@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;

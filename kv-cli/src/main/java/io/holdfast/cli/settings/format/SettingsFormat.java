@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** The file formats for settings. All of them round-trip to the same keys. */
-enum SettingsFormat {
+public enum SettingsFormat {
   /** Java properties, with one line per key. */
   PROPERTIES {
     @Override
@@ -17,7 +17,7 @@ enum SettingsFormat {
     }
 
     @Override
-    String write(SortedMap<String, String> settings) {
+    public String write(SortedMap<String, String> settings) {
       // Spring reads properties as Latin-1, so only ASCII is safe.
       var text = new StringBuilder();
       PropertiesText.write(settings)
@@ -35,7 +35,7 @@ enum SettingsFormat {
     }
 
     @Override
-    String write(SortedMap<String, String> settings) {
+    public String write(SortedMap<String, String> settings) {
       return TreeWriter.yaml(settings);
     }
   },
@@ -48,7 +48,7 @@ enum SettingsFormat {
     }
 
     @Override
-    String write(SortedMap<String, String> settings) {
+    public String write(SortedMap<String, String> settings) {
       return TreeWriter.json(settings);
     }
   },
@@ -60,7 +60,7 @@ enum SettingsFormat {
     }
 
     @Override
-    String write(SortedMap<String, String> settings) {
+    public String write(SortedMap<String, String> settings) {
       return EnvFile.write(settings);
     }
   };
@@ -69,10 +69,10 @@ enum SettingsFormat {
   abstract void parse(String text, SettingsCollector into);
 
   /** Formats settings as newline-terminated text. */
-  abstract String write(SortedMap<String, String> settings);
+  public abstract String write(SortedMap<String, String> settings);
 
   /** Parses the {@code --format} option. */
-  static final class Converter implements ITypeConverter<SettingsFormat> {
+  public static final class Converter implements ITypeConverter<SettingsFormat> {
     @Override
     public SettingsFormat convert(String name) {
       try {
@@ -85,7 +85,7 @@ enum SettingsFormat {
   }
 
   /** Detects the format from a file name's extension. */
-  static SettingsFormat of(String file) {
+  public static SettingsFormat of(String file) {
     String name = file.toLowerCase(Locale.ROOT);
     if (name.endsWith(".properties")) {
       return PROPERTIES;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,4 +1,4 @@
-package io.holdfast.cli.settings;
+package io.holdfast.cli.settings.format;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;

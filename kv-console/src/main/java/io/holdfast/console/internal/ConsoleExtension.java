@@ -1,6 +1,5 @@
 package io.holdfast.console.internal;
 
-import com.alipay.sofa.jraft.Node;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;

@@ -61,7 +61,7 @@ public interface Election {
    *
    * @param value the value to publish while leading, such as an address
    * @param listener notified on the scheduler's threads when each term starts and ends
-   * @return the candidacy, which the caller must close
+   * @return the candidacy, which lasts until it or its client is closed
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
   default Candidacy startCandidacy(Bytes value, TermListener listener) {
@@ -73,7 +73,7 @@ public interface Election {
    *
    * @param value the value to publish while leading, such as an address
    * @param listener notified on the scheduler's threads when each term starts and ends
-   * @return the candidacy, which the caller must close
+   * @return the candidacy, which lasts until it or its client is closed
    * @deprecated Use {@link #startCandidacy}.
    */
   @Deprecated
@@ -86,7 +86,7 @@ public interface Election {
    * @param value the value to publish while leading, such as an address
    * @param task the leader's work
    * @param policy where the task runs, and what happens when it returns or fails
-   * @return the candidacy, which the caller must close
+   * @return the candidacy, which lasts until it or its client is closed
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
   Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy);
@@ -96,7 +96,7 @@ public interface Election {
    *
    * @param value the value to publish while leading
    * @param task the leader's work
-   * @return the candidacy, which the caller must close
+   * @return the candidacy, which lasts until it or its client is closed
    */
   default Candidacy runWhileLeader(Bytes value, LeaderTask task) {
     return runWhileLeader(value, task, RunPolicy.DEFAULT);

@@ -90,8 +90,9 @@ public interface Elections extends AutoCloseable {
   Election election(String name);
 
   /**
-   * Shuts down gracefully: ends all campaigns, waits for leaders to resign, and closes the client.
-   * A task that is still running then is treated as in {@link #close}.
+   * Shuts down gracefully: ends all campaigns, stops the tasks of leaders, waits for them to
+   * resign, and closes the client. A task that is still running then is treated as in {@link
+   * #close}.
    *
    * @param longest the maximum time to wait for resignations
    * @return a future with whether all leaders resigned in time

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  *   Bucket settings = node.store().createBucket(BucketConfig.of("settings"));
  * }
  * }</pre>
+ *
+ * <p>In a test, use {@code builder().memory().listen(0).start()}, and connect clients to {@link
+ * #url}.
  */
 public final class HoldfastNode implements AutoCloseable {
   private static final Log log = Log.of(HoldfastNode.class);

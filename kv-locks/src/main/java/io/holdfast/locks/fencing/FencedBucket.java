@@ -18,6 +18,13 @@ import java.util.function.Function;
  * Fences writes to a bucket by storing the token in each entry's {@link FenceHeaders#NAME} header.
  * Thread-safe.
  *
+ * <pre>{@code
+ * new FencedBucket(invoices).put("invoice.42", held.token(), Bytes.utf8("paid"));
+ * }</pre>
+ *
+ * <p>Fence each key with only one lock or election, because the tokens of different buckets are not
+ * in the order of their grants.
+ *
  * <p>The lock may be in any bucket or store. A former holder is rejected for a key only after a
  * newer holder has written that key. For data in the lock's own bucket, {@link
  * io.holdfast.locks.GuardedBucket} rejects it immediately.

@@ -5,8 +5,8 @@ import io.holdfast.kv.HoldfastException;
 
 /**
  * Thrown when a resource has already seen a newer fencing token, which means that the lock was
- * granted again, or that the resource has a token from another store. The operation had no effect,
- * and the token will never be accepted.
+ * granted again, or that the resource has a token from another store or bucket. The operation had
+ * no effect, and the token will never be accepted.
  */
 public final class StaleTokenException extends HoldfastException {
   private static final long serialVersionUID = 1;

@@ -549,4 +549,21 @@ class LockLossTest {
 
     assertInstanceOf(LockLostException.class, failure.getCause());
   }
+
+  @Test
+  @Tag("extended")
+  void shouldRenewALockReacquiredAfterALoss() {
+    // Reported for another library: a lock reacquired after a loss is not renewed.
+    // https://github.com/redisson/redisson/issues/3712
+    var lost = alice.acquire("a");
+    alice.link.cut();
+    world.time.advance(TTL.multipliedBy(2));
+    alice.link.heal();
+    var again = alice.acquire("a");
+    assertTrue(again.token().isAfter(lost.token()));
+
+    world.time.advance(TTL.multipliedBy(50));
+
+    assertTrue(again.held());
+  }
 }

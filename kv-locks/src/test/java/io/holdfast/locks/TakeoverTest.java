@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import static io.holdfast.locks.LockWorld.LONG;
 import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,8 @@ import io.holdfast.kv.WatchOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,5 +134,40 @@ class TakeoverTest {
     world.time.advance(TTL);
 
     assertTrue(waiting.isDone(), () -> "still waits after " + freed);
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldSkipSeveralDeadWaitersWithoutWaitingForEach() {
+    // Reported for another library: each dead waiter adds its own delay.
+    // https://github.com/redisson/redisson/issues/2099
+    var held = alice.acquire("a");
+    for (int i = 0; i < 20; i++) {
+      var dead = world.peer("dead" + i);
+      var unused = dead.queue("a");
+      dead.scheduler.kill();
+    }
+    var waiting = bob.queue("a");
+
+    world.get(held.releaseAsync());
+    world.time.advance(TTL.plusMillis(200));
+
+    assertTrue(waiting.isDone());
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldFreeTheLockOfADeadProcessWithinAMinuteByDefault() {
+    // Reported for another library: the default expiry is 292 million years.
+    // https://github.com/spring-projects/spring-integration/issues/3007
+    var dead = world.time.client("dead");
+    var options = LocksOptions.on(dead).random(new SplittableRandom(1));
+    world.get(Locks.on(world.store, options).mutex("a").acquireAsync(LONG));
+    dead.kill();
+    var waiting = bob.ask("a");
+
+    world.time.advance(Duration.ofMinutes(1));
+
+    assertTrue(waiting.isDone());
   }
 }

@@ -337,4 +337,21 @@ class WaiterProgressTest {
 
     assertGrantedSoon(waiting);
   }
+
+  @Test
+  @Tag("extended")
+  void shouldGrantToTheNextWaiterAfterThousandsHaveLeftTheQueue() {
+    // Reported for another library: after many cancellations, no waiter is served.
+    // https://github.com/etcd-io/etcd/issues/13336
+    var held = alice.acquire("a");
+    for (int i = 0; i < 5_000; i++) {
+      bob.queue("a").cancel(false);
+    }
+    var waiting = carol.queue("a");
+
+    world.get(held.releaseAsync());
+    world.settle();
+
+    assertTrue(waiting.isDone());
+  }
 }

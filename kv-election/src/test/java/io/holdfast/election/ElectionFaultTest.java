@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests problems that users of other election libraries have reported. */
+/** Tests an election under outages, clock jumps, stopped processes and failing tasks. */
 @Tag("G31")
-class KnownTroublesTest {
+class ElectionFaultTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 
   private final SimulatedWorld world = SimulatedWorld.of(12);

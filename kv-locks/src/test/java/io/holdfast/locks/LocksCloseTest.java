@@ -15,62 +15,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests problems that users of other lock libraries have reported. */
+/** Tests that a closed lock client leaves no locks, requests, watches or timers behind. */
 @Tag("extended")
-class LockTroublesTest {
+class LocksCloseTest {
   private final LockWorld world = new LockWorld(12);
   private final LockWorld.Peer alice = world.peer("alice");
   private final LockWorld.Peer bob = world.peer("bob");
-
-  @Test
-  void shouldRenewALockReacquiredAfterALoss() {
-    // Reported for another library: a lock reacquired after a loss is not renewed.
-    // https://github.com/redisson/redisson/issues/3712
-    var lost = alice.acquire("a");
-    alice.link.cut();
-    world.time.advance(TTL.multipliedBy(2));
-    alice.link.heal();
-    var again = alice.acquire("a");
-    assertTrue(again.token().isAfter(lost.token()));
-
-    world.time.advance(TTL.multipliedBy(50));
-
-    assertTrue(again.held());
-  }
-
-  @Test
-  void shouldGrantToTheNextWaiterAfterThousandsHaveLeftTheQueue() {
-    // Reported for another library: after many cancellations, no waiter is served.
-    // https://github.com/etcd-io/etcd/issues/13336
-    var held = alice.acquire("a");
-    for (int i = 0; i < 5_000; i++) {
-      bob.queue("a").cancel(false);
-    }
-    var waiting = world.peer("carol").queue("a");
-
-    world.get(held.releaseAsync());
-    world.settle();
-
-    assertTrue(waiting.isDone());
-  }
-
-  @Test
-  void shouldSkipSeveralDeadWaitersWithoutWaitingForEach() {
-    // Reported for another library: each dead waiter adds its own delay.
-    // https://github.com/redisson/redisson/issues/2099
-    var held = alice.acquire("a");
-    for (int i = 0; i < 20; i++) {
-      var dead = world.peer("dead" + i);
-      var unused = dead.queue("a");
-      dead.scheduler.kill();
-    }
-    var waiting = bob.queue("a");
-
-    world.get(held.releaseAsync());
-    world.time.advance(TTL.plusMillis(200));
-
-    assertTrue(waiting.isDone());
-  }
 
   @Test
   void shouldReleaseAllLocksOnCloseWhenOneReleaseGetsNoReply() {
@@ -88,21 +38,6 @@ class LockTroublesTest {
     var all = world.get(bob.locks.multiLock("a", "b", "c").tryAcquireAsync()).orElseThrow();
     world.time.advance(TTL.multipliedBy(3));
     assertTrue(all.held(), "the release that was tried again has ended another one's hold");
-  }
-
-  @Test
-  void shouldFreeTheLockOfADeadProcessWithinAMinuteByDefault() {
-    // Reported for another library: the default expiry is 292 million years.
-    // https://github.com/spring-projects/spring-integration/issues/3007
-    var dead = world.time.client("dead");
-    var options = LocksOptions.on(dead).random(new SplittableRandom(1));
-    world.get(Locks.on(world.store, options).mutex("a").acquireAsync(LONG));
-    dead.kill();
-    var waiting = bob.ask("a");
-
-    world.time.advance(Duration.ofMinutes(1));
-
-    assertTrue(waiting.isDone());
   }
 
   @Test

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the reported problems of other lock libraries that need a slow network. */
-class NetworkTroublesTest {
+/** Tests the hand-over of a mutex on a slow or interrupted network. */
+class MutexNetworkFaultTest {
   private final SimulatedWorld world = SimulatedWorld.of(12);
 
   private Locks locks(SimulatedClient process, KeyValueStore store) {

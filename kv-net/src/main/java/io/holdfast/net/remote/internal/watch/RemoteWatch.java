@@ -11,16 +11,13 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler.Cancellation;
-import io.holdfast.net.protocol.Subjects;
 import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
-import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Call.Effect;
 import io.holdfast.net.remote.internal.request.Call.Lane;
@@ -30,7 +27,6 @@ import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamClient.BucketState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * A watch built on successive server consumers, each resuming after the last delivered revision
  * (guarantees G20 to G23). A missed delivery, a reconnect or 2.5 heartbeat intervals of silence
  * replace the consumer, and on NATS so does a stall before the sync. Lost history or a recreated
- * bucket triggers a resync.
+ * bucket triggers a resync. {@link InitialListing} has the workarounds for listings on NATS.
  *
  * <p>State and listener calls are confined to the mailbox. Only the future, the revision, {@code
  * activeNanos} and {@code closed}, which is checked before each listener call, are shared.
@@ -53,6 +49,7 @@ final class RemoteWatch implements Watch {
   private final ListenerCall calls;
   private final KeyFilters filters;
   private final WatchPosition position;
+  private final InitialListing listing;
   private final IntervalFunction backoff;
   private final Mailbox mailbox;
   private final CompletableFuture<Void> positioned = new CompletableFuture<>();
@@ -67,14 +64,7 @@ final class RemoteWatch implements Watch {
   private int failures;
   private int generation;
 
-  /** Whether a consumer info request is in flight. */
-  private boolean infoRequested;
-
-  /** The result of {@link #countKeys} just before the consumer was created. */
-  private long expectedKeys;
-
   private final IdleTimer idleTimer;
-  private final StallDetector stalls;
   private Cancellation retryTimer = () -> {};
 
   /** {@code listenerExecutor} runs the mailbox and therefore the listener. */
@@ -91,11 +81,8 @@ final class RemoteWatch implements Watch {
     this.calls = new ListenerCall("bucket '" + bucket + "'", manager.scheduler().clock());
     this.filters = KeyFilters.of(options.filters());
     this.position = new WatchPosition(options.start());
-    this.stalls =
-        new StallDetector(
-            listener instanceof StallDetector.ProgressListener timed
-                ? timed::onProgress
-                : () -> {});
+    this.listing =
+        new InitialListing(manager, bucket, options.start(), filters, position, listener);
     this.backoff = manager.backoff();
     this.mailbox = new Mailbox(listenerExecutor, manager::failed);
     this.activeNanos = manager.scheduler().clock().nanos();
@@ -153,25 +140,13 @@ final class RemoteWatch implements Watch {
       manager.events().resumed();
     }
     int expectedGeneration = ++generation;
-    infoRequested = false;
-    var counted =
-        countKeys().thenAccept(keys -> ifCurrent(expectedGeneration, () -> expectedKeys = keys));
+    var counted = listing.prepare(untilRestart());
     manager
         .streams()
         .bucketState(bucket, Lane.RESERVED)
         .thenCompose(found -> counted.thenApply(done -> found))
         .whenComplete(
             (found, failure) -> ifCurrent(expectedGeneration, () -> onBucketState(found, failure)));
-  }
-
-  /** Counts the keys to list if the purge of one could hide the others. Otherwise, returns 0. */
-  private CompletionStage<Long> countKeys() {
-    String filter = filters.serverFilters(false).get(0);
-    boolean listing =
-        options.start() instanceof Start.Latest && position.revision() == 0 && !position.synced();
-    return listing && !Subjects.isLiteral(filter) && manager.server().purgeMovesConsumers()
-        ? manager.streams().countKeys(bucket, filter, Lane.RESERVED)
-        : CompletableFuture.completedFuture(0L);
   }
 
   private void restartAfterPurge() {
@@ -227,7 +202,7 @@ final class RemoteWatch implements Watch {
             request,
             message -> ifCurrent(expectedGeneration, () -> received(message)));
     feed = opened;
-    stalls.reset();
+    listing.resetStallDetection();
     idleTimer.markActive();
     var message = request.create();
     manager
@@ -247,8 +222,8 @@ final class RemoteWatch implements Watch {
     }
     try {
       long waiting = current.created(StreamClient.result(reply, bucket));
-      if (waiting < expectedKeys && current.firstCounted() >= bucketState.lastRevision()) {
-        restartAfterPurge(); // A consumer that was moved to the end may deliver nothing.
+      if (listing.wasSkippedByPurge(current, waiting, bucketState.lastRevision())) {
+        restartAfterPurge();
         return;
       }
       idleTimer.markActive();
@@ -321,7 +296,7 @@ final class RemoteWatch implements Watch {
       onHeartbeat(
           ConsumerSubscription.scannedRevision(message), ConsumerSubscription.isStalled(message));
     } else {
-      stalls.reset();
+      listing.resetStallDetection();
     }
   }
 
@@ -335,9 +310,7 @@ final class RemoteWatch implements Watch {
     }
     if (manager.server().holdfast()) {
       position.advance(revision);
-    } else if (stalled || position.synced()) {
-      stalls.reset();
-    } else if (stalls.idleAt(revision)) {
+    } else if (listing.isStuckAfterHeartbeat(revision, stalled)) {
       log.info("Restarting the watch of bucket '{}', which stalled before it was synced", bucket);
       position.stalled();
       restart();
@@ -350,11 +323,11 @@ final class RemoteWatch implements Watch {
       restart();
       return;
     }
-    if (expectedKeys > 0 && delivery.revision() < current.firstCounted()) {
-      restartAfterPurge(); // The server's count is too low, and would end the listing early.
+    if (listing.wasMiscountedByPurge(current, delivery)) {
+      restartAfterPurge();
       return;
     }
-    stalls.delivered(delivery.revision());
+    listing.delivered(delivery.revision());
     if (delivery.revision() > position.revision()) {
       Entry entry =
           StoredMessage.delivered(
@@ -364,43 +337,10 @@ final class RemoteWatch implements Watch {
       }
       position.advance(delivery.revision());
     }
-    boolean exact = manager.server().holdfast() || position.synced();
-    if (exact ? delivery.pending() == 0 : current.completes(delivery)) {
+    if (listing.isCaughtUp(current, delivery)) {
       caughtUp(delivery.revision());
-    } else if (delivery.revision() >= bucketState.lastRevision() || current.mayComplete(delivery)) {
-      requestConsumerInfo(current);
-    }
-  }
-
-  /**
-   * Requests consumer info when the deliveries leave it open whether the initial state is complete.
-   * Under continuous writes, nats-server 2.9.10 keeps counting entries that were overwritten.
-   */
-  private void requestConsumerInfo(ConsumerSubscription current) {
-    if (position.synced() || infoRequested || manager.server().holdfast()) {
-      return;
-    }
-    infoRequested = true;
-    int expectedGeneration = generation;
-    Outgoing infoRequest = current.info();
-    manager
-        .requester()
-        .send(
-            new Call(
-                "watch bucket '" + bucket + "'", Lane.RESERVED, Effect.READ, left -> infoRequest))
-        .whenComplete(
-            (reply, failure) ->
-                ifCurrent(expectedGeneration, () -> onConsumerInfo(current, reply)));
-  }
-
-  /** If the request failed, the next delivery repeats it. */
-  private void onConsumerInfo(ConsumerSubscription current, @Nullable Reply reply) {
-    infoRequested = false;
-    if (!position.synced()
-        && reply != null
-        && reply.error().isEmpty()
-        && current.isCaughtUp(reply.result())) {
-      caughtUp(position.revision());
+    } else if (listing.needsConsumerInfo(current, delivery, bucketState.lastRevision())) {
+      listing.requestConsumerInfo(current, untilRestart(), () -> caughtUp(position.revision()));
     }
   }
 
@@ -416,6 +356,12 @@ final class RemoteWatch implements Watch {
     position.sync();
     position.advance(revision);
     notifyListener("a sync event", () -> listener.onSynced(position.revision()));
+  }
+
+  /** Returns an executor that runs tasks in the mailbox until the watch restarts or closes. */
+  private Executor untilRestart() {
+    int expectedGeneration = generation;
+    return task -> ifCurrent(expectedGeneration, task);
   }
 
   /** Runs {@code task} in the mailbox unless the watch has since restarted or closed. */

@@ -13,8 +13,6 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
-import io.holdfast.net.remote.internal.connection.FailoverTiming;
-import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -38,21 +36,13 @@ import org.jspecify.annotations.Nullable;
 public final class Requester implements CallSender, Transport.Listener {
 
   /**
-   * The bytes of ordinary writes on the connection, and so the most that a renewal waits behind.
-   */
-  private static final int WRITE_WINDOW_BYTES = 4 << 20;
-
-  /** The minimum charge for a write, which limits their number to 1,024. */
-  private static final int MIN_WRITE_BYTES = 4096;
-
-  /**
    * The share of the connection that one kind of caller has.
    *
    * @param executor completes their calls
    */
-  private record Share(Executor executor, AtomicInteger inFlight, FairLimiter writes) {
-    Share(Executor executor) {
-      this(executor, new AtomicInteger(), new FairLimiter(WRITE_WINDOW_BYTES));
+  private record Share(Executor executor, AtomicInteger inFlight, WriteWindow writes) {
+    Share(Executor executor, WriteWindow writes) {
+      this(executor, new AtomicInteger(), writes);
     }
   }
 
@@ -78,16 +68,12 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Share ordinary;
 
   /** Separate, so that an application that saturates the connection can still use its locks. */
-  private final Share direct = new Share(Runnable::run);
+  private final Share direct;
 
-  private final DeadlineTimer deadlineTimer;
-  private final FailoverLimit failoverLimit;
+  private final OverdueCalls overdue;
 
   /** Keeps calls timing out even if a full heap breaks the chain of timers. */
   private final Scheduler.Cancellation sweep;
-
-  /** How long the last answered ordinary write took once it was sent. */
-  private volatile long writeNanos;
 
   private volatile boolean closed;
 
@@ -97,8 +83,9 @@ public final class Requester implements CallSender, Transport.Listener {
     this.scheduler = scheduler;
     this.callbacks = new CallbackExecutor(scheduler);
     this.order = new WriteOrder(callbacks);
-    this.ordinary = new Share(callbacks);
     this.timeout = options.requestTimeout();
+    this.ordinary = new Share(callbacks, new WriteWindow(transport, scheduler.clock(), timeout));
+    this.direct = new Share(Runnable::run, ordinary.writes.anotherOnSameConnection());
     this.attemptTimeout = options.attemptTimeout();
     this.maxInFlight = options.maxInFlight();
     this.events = events;
@@ -106,13 +93,12 @@ public final class Requester implements CallSender, Transport.Listener {
     this.breaker = new Breaker(options, scheduler);
     this.lost = new LostCalls(callbacks, timeout);
     this.futures = new ApiFutures(lost);
-    this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
-    this.failoverLimit = new FailoverLimit(scheduler.clock(), options);
+    this.overdue = new OverdueCalls(pendingCalls, transport, scheduler, options);
     this.sweep = scheduler.repeat(Supervisor.PERIOD, this::sweep);
   }
 
   private void sweep() {
-    deadlineTimer.fireNow();
+    overdue.timer().fireNow();
     order.execute(order::removeFinished);
     lost.sweep();
   }
@@ -147,7 +133,7 @@ public final class Requester implements CallSender, Transport.Listener {
     long deadline = started + timeout.toNanos();
     Duration lease = call.lease();
     if (lease != null && !lease.isZero()) {
-      failoverLimit.renewing(lease);
+      overdue.renewing(lease);
     }
     boolean ordered = isOrdered(call);
     var pending =
@@ -155,7 +141,7 @@ public final class Requester implements CallSender, Transport.Listener {
             call,
             transport,
             scheduler.clock(),
-            deadlineTimer,
+            overdue.timer(),
             deadline,
             attemptTimeout,
             backoff,
@@ -178,27 +164,14 @@ public final class Requester implements CallSender, Transport.Listener {
     if ((reserved && !ordered) || call.writeBytes() < 0) {
       start(pending);
     } else {
-      queueWrite(call, claim, ordered ? ordinary : share, started);
+      WriteWindow window = ordered ? ordinary.writes : share.writes;
+      window.enqueue(
+          pending,
+          call.writeBytes(),
+          permit -> claim.permit = permit,
+          () -> startWrite(pending, window, started));
     }
     return claim.result;
-  }
-
-  /** Starts a write once it fits into the write window of {@code share}. */
-  private void queueWrite(Call call, Claim claim, Share share, long started) {
-    var permit =
-        share.writes.submit(
-            this,
-            Math.max(MIN_WRITE_BYTES, call.writeBytes()),
-            turn -> {
-              // The write may end before submit returns.
-              claim.permit = turn;
-              startWrite(claim.pending, started);
-            });
-    claim.permit = permit;
-    if (claim.pending.outcome().isDone()) {
-      // It may have been aborted in the queue, before the claim had its permit.
-      permit.release();
-    }
   }
 
   /** Releases the claim of a call that has ended, and records the outcome. */
@@ -206,7 +179,7 @@ public final class Requester implements CallSender, Transport.Listener {
     try {
       if (failure == null && claim.permit != null) {
         // Before the release, which starts the writes that are judged by this time.
-        writeNanos = scheduler.clock().nanos() - claim.pending.sentNanos();
+        claim.share.writes.answered(claim.pending);
       }
     } finally {
       claim.release();
@@ -288,19 +261,11 @@ public final class Requester implements CallSender, Transport.Listener {
     }
   }
 
-  /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
-  private void startWrite(PendingCall pending, long queuedNanos) {
-    long total = timeout.toNanos();
-    long needed = Math.max(total / 4, Math.min(total / 2, 2 * writeNanos));
+  private void startWrite(PendingCall pending, WriteWindow window, long queuedNanos) {
     if (closed) {
       pending.abort("the store was closed");
-    } else if (scheduler.clock().nanos() - queuedNanos > total - needed && transport.connected()) {
-      pending.fail(
-          new OverloadedException(
-              pending.describe()
-                  + ": not sent, because earlier writes to "
-                  + transport.url()
-                  + " are still unanswered; retry with fewer at a time"));
+    } else if (window.isTooLate(queuedNanos)) {
+      window.refuse(pending);
     } else {
       start(pending);
     }
@@ -320,8 +285,7 @@ public final class Requester implements CallSender, Transport.Listener {
     if (pending.outcome().isDone()) {
       pendingCalls.remove(pending);
     } else {
-      deadlineTimer.fireBy(pending.dueNanos());
-      deadlineTimer.fireBy(pending.startedNanos() + failoverLimit.probeAfterNanos());
+      overdue.scheduleCheck(pending);
     }
     if (closed) {
       pending.abort("the store was closed");
@@ -349,48 +313,9 @@ public final class Requester implements CallSender, Transport.Listener {
     return null;
   }
 
-  /** Wakes the overdue calls, has a slow server checked, and sets the timer again. */
-  private void wakeOverdue() {
-    long now = scheduler.clock().nanos();
-    long next = Long.MAX_VALUE;
-    Duration limit = failoverLimit.get();
-    long oldest = -1;
-    long writeBytes = 0;
-    PendingCall lateRenewal = null;
-    for (PendingCall pending : pendingCalls) {
-      long age = now - pending.startedNanos();
-      oldest = Math.max(oldest, age);
-      writeBytes += pending.writeBytes();
-      if (pending.isRenewal()
-          && age >= limit.toNanos()
-          && (lateRenewal == null || age < now - lateRenewal.startedNanos())) {
-        lateRenewal = pending;
-      }
-      long left = pending.dueNanos() - now;
-      if (left <= 0) {
-        pending.wake();
-      } else {
-        next = Math.min(next, left);
-      }
-    }
-    long untilProbe = FailoverTiming.probeAfter(limit).toNanos() - oldest;
-    if (untilProbe <= 0) {
-      transport.checkServer(new Overdue(Duration.ofNanos(oldest), limit, writeBytes, lateRenewal));
-      next = Math.min(next, FailoverTiming.interval(limit).toNanos());
-    } else if (oldest >= 0) {
-      next = Math.min(next, untilProbe);
-    }
-    if (next < Long.MAX_VALUE) {
-      deadlineTimer.fireBy(now + next);
-    }
-  }
-
   /** Has the server checked, because a watch has received nothing for {@code silence}. */
   public void checkServer(Duration silence) {
-    Duration limit = failoverLimit.get();
-    // No call has failed yet, so a silent connection is replaced rather than reset.
-    transport.checkServer(
-        new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null));
+    overdue.checkServer(silence);
   }
 
   private CompletionStage<Reply> failedLater(HoldfastException refusal) {

@@ -88,11 +88,6 @@ final class OutboundConnection {
 
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
-  /** With {@code tcp_mtu_probing=1}, Linux needs over 3 s to try smaller packets. */
-  private static final Duration MTU_PROBING_SILENCE = Duration.ofSeconds(5);
-
-  private static final Duration MTU_PROBING_PERIOD = Duration.ofSeconds(10);
-
   /** Extends timeouts for large requests, for the peer's disk and for peers without notices. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1_000_000;
 
@@ -101,6 +96,7 @@ final class OutboundConnection {
   private final LinkOptions options;
   private final Executor callbacks;
   private final Owner owner;
+  private final Liveness liveness;
   private final Map<Long, Call> calls = new HashMap<>();
 
   private volatile @Nullable Channel ready;
@@ -112,10 +108,7 @@ final class OutboundConnection {
   private String reason = "the connection was closed";
   private long nextId;
   private long unansweredBytes;
-  private long lastReceived;
   private boolean stalled;
-  private long probingUntil = System.nanoTime();
-  private long transferringUntil = System.nanoTime();
 
   /** The requests with a higher ID have moved closer to the peer since the last tick. */
   private long advancedAfter = Long.MAX_VALUE;
@@ -131,6 +124,7 @@ final class OutboundConnection {
     this.options = options;
     this.callbacks = callbacks;
     this.owner = owner;
+    this.liveness = new Liveness(options.stalledAfter(), System.nanoTime());
   }
 
   InetSocketAddress address() {
@@ -139,7 +133,7 @@ final class OutboundConnection {
 
   /** Tolerates a longer silence in the first seconds, except during the handshake. */
   void allowMtuProbing() {
-    probingUntil = System.nanoTime() + MTU_PROBING_PERIOD.toNanos();
+    liveness.allowMtuProbing(System.nanoTime());
   }
 
   /** Starts connecting. The owner may be notified of a failure before this returns. */
@@ -166,7 +160,7 @@ final class OutboundConnection {
 
   /** Returns whether part of a frame has just arrived, at either end. */
   boolean isTransferring() {
-    return isReady() && System.nanoTime() - transferringUntil < 0;
+    return isReady() && liveness.isTransferring(System.nanoTime());
   }
 
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
@@ -238,7 +232,7 @@ final class OutboundConnection {
   private void connected(ChannelFuture connecting) {
     if (connecting.isSuccess()) {
       Channel made = connecting.channel();
-      lastReceived = System.nanoTime();
+      liveness.peerResponded(System.nanoTime());
       made.closeFuture().addListener(closed -> ended());
       handshake(made);
       tick(made);
@@ -277,8 +271,7 @@ final class OutboundConnection {
             late.add(id);
           }
         });
-    long silent = now - lastReceived;
-    long longest = options.stalledAfter().toNanos() + allowance(unansweredBytes);
+    long allowance = allowance(unansweredBytes);
     late.forEach(
         id ->
             end(
@@ -286,21 +279,19 @@ final class OutboundConnection {
                 null,
                 new InvokeTimeoutException(
                     "the request to " + options.nameOf(peer) + " timed out")));
-    boolean probing =
-        ready == on && now - probingUntil < 0 && silent < MTU_PROBING_SILENCE.toNanos();
-    if (silent > longest && !probing) {
+    if (liveness.isStalled(now, allowance, /* afterHandshake= */ ready == on)) {
       stalled = ready == on;
-      reason = "no response for " + DurationText.display(Duration.ofNanos(silent));
+      reason = "no response for " + DurationText.display(Duration.ofNanos(liveness.silence(now)));
       close();
       return;
     }
+    long untilPing = liveness.untilPing(now, allowance);
     // The peer accepts pings only after the handshake.
-    if (ready == on && silent > longest / 2) {
+    if (ready == on && untilPing < 0) {
       on.writeAndFlush(new LinkFrame.Ping());
     }
-    long untilPing = calls.isEmpty() ? Math.min(IDLE_TICK.toNanos(), longest / 2 - silent) : 0;
-    on.eventLoop()
-        .schedule(() -> tick(on), Math.max(TICK.toNanos(), untilPing), TimeUnit.NANOSECONDS);
+    long idle = calls.isEmpty() ? Math.min(IDLE_TICK.toNanos(), untilPing) : 0;
+    on.eventLoop().schedule(() -> tick(on), Math.max(TICK.toNanos(), idle), TimeUnit.NANOSECONDS);
   }
 
   private final class Handlers extends ChannelInitializer<Channel> {
@@ -327,26 +318,21 @@ final class OutboundConnection {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
       if (progress.isMoving() && isReady()) {
-        partArrived();
+        liveness.partArrived(System.nanoTime());
       }
       ctx.fireChannelReadComplete();
     }
 
-    private void partArrived() {
-      lastReceived = System.nanoTime();
-      transferringUntil = lastReceived + options.stalledAfter().toNanos() / 2;
-    }
-
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
-      lastReceived = System.nanoTime();
+      liveness.peerResponded(System.nanoTime());
       progress.frameCompleted();
       if (frame instanceof LinkFrame.Response response) {
         advancedAfter = Math.min(advancedAfter, response.id());
         end(response.id(), response.content(), null);
       } else if (frame instanceof LinkFrame.Failure notice && ProgressNotice.is(notice)) {
         advancedAfter = Math.min(advancedAfter, ProgressNotice.lastComplete(notice));
-        partArrived();
+        liveness.partArrived(System.nanoTime());
       } else if (frame instanceof LinkFrame.Failure failure) {
         end(
             failure.id(),

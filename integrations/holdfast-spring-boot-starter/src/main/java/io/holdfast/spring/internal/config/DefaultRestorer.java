@@ -1,8 +1,8 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.spring.internal.config.BeanValues.Value;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
-import io.holdfast.spring.internal.config.UnappliedKeys.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,17 +30,17 @@ final class DefaultRestorer {
   private final String bucket;
   private final SettingsCheck check;
   private final ConfigurableListableBeanFactory beans;
-  private final UnappliedKeys keys;
+  private final BeanValues beanValues;
 
   DefaultRestorer(
       String bucket,
       SettingsCheck check,
       ConfigurableListableBeanFactory beans,
-      UnappliedKeys keys) {
+      BeanValues beanValues) {
     this.bucket = bucket;
     this.check = check;
     this.beans = beans;
-    this.keys = keys;
+    this.beanValues = beanValues;
   }
 
   /** Restores the defaults that a bean's initialization must see. */
@@ -59,7 +59,7 @@ final class DefaultRestorer {
    */
   private void restoreBeforeInitialization(Target target, List<Value> before) {
     List<Value> own = before.stream().filter(old -> old.target().equals(target)).toList();
-    if (own.stream().noneMatch(keys::wasUnset) || !keys.isInitialized(target)) {
+    if (own.stream().noneMatch(beanValues::wasUnset) || !beanValues.isInitialized(target)) {
       return;
     }
     var sources = check.boundValues(target);
@@ -67,15 +67,15 @@ final class DefaultRestorer {
         own.stream()
             .filter(old -> !sources.containsKey(ConfigurationPropertyName.adapt(old.key(), '.')))
             .toList();
-    if (unbound.stream().filter(keys::wasUnset).anyMatch(keys::isOutdated)
+    if (unbound.stream().filter(beanValues::wasUnset).anyMatch(beanValues::isOutdated)
         && !tryRestoreAll(target, unbound)) {
-      unbound.forEach(keys::forgetUnset);
+      unbound.forEach(beanValues::forgetUnset);
     }
   }
 
   private void restoreAfterRefresh(Value old) {
     Optional<Object> value = defaultOf(old);
-    if (value.isPresent() && trySet(old, value.get()) && keys.isInitialized(old.target())) {
+    if (value.isPresent() && trySet(old, value.get()) && beanValues.isInitialized(old.target())) {
       warnOfDerivedValues(old);
     }
   }
@@ -85,13 +85,13 @@ final class DefaultRestorer {
     var defaults = new LinkedHashMap<Value, Object>();
     var overrides = new LinkedHashMap<Value, Object>();
     for (Value old : values) {
-      if (!keys.isOutdated(old)) {
+      if (!beanValues.isOutdated(old)) {
         continue;
       }
       Object value = defaultOf(old).orElse(null);
       Object override =
           PropertyReader.value(beans.getBean(target.bean()), target.prefix(), old.key());
-      if (value == null || override == null || !keys.isSetInPlace(target, old.key())) {
+      if (value == null || override == null || !beanValues.isSetInPlace(target, old.key())) {
         return false;
       }
       defaults.put(old, value);
@@ -127,7 +127,7 @@ final class DefaultRestorer {
 
   /** In the refresh, one bean's failure would keep the others from being bound. */
   private boolean tryRebind(Target target) {
-    Object rebinder = beans.getBean(UnappliedKeys.REBINDER);
+    Object rebinder = beans.getBean(BeanValues.REBINDER);
     try {
       ReflectionUtils.invokeMethod(
           ClassUtils.getMethod(rebinder.getClass(), "rebind", String.class),
@@ -146,18 +146,18 @@ final class DefaultRestorer {
    */
   private Optional<Object> defaultOf(Value old) {
     Target target = old.target();
-    Object bean = keys.bean(target);
+    Object bean = beanValues.bean(target);
     if (bean == null
         || target.fromFactory()
-        || !beans.containsBean(UnappliedKeys.REBINDER)
-        || !keys.isOutdated(old)) {
+        || !beans.containsBean(BeanValues.REBINDER)
+        || !beanValues.isOutdated(old)) {
       return Optional.empty();
     }
     try {
       Object fresh = check.freshInstance(target);
       Object value = fresh == null ? null : PropertyReader.value(fresh, target.prefix(), old.key());
       if (value != null
-          && !keys.isUncertain(target, old.key(), value)
+          && !beanValues.isUncertain(target, old.key(), value)
           && !LIST_ELEMENT.matcher(old.key()).find()
           && !Defaults.isContainer(value)) {
         return Optional.of(value);

@@ -17,6 +17,7 @@ final class LiveChanges {
 
   private final String bucket;
   private final LogLevels logLevels;
+  private final BeanValues values;
   private final UnappliedKeys unapplied;
   private final DefaultRestorer restorer;
   private final ApplicationContext context;
@@ -30,17 +31,19 @@ final class LiveChanges {
       ConfigurableApplicationContext context) {
     this.bucket = bucket;
     this.logLevels = logLevels;
-    this.unapplied = new UnappliedKeys(bucket, check, context.getBeanFactory());
-    this.restorer = new DefaultRestorer(bucket, check, context.getBeanFactory(), unapplied);
+    this.values = new BeanValues(check, context.getBeanFactory());
+    this.unapplied = new UnappliedKeys(bucket, values);
+    this.restorer = new DefaultRestorer(bucket, check, context.getBeanFactory(), values);
     this.context = context;
   }
 
   /** Call before the environment changes, with the bucket's keys before and after. */
   void prepare(Set<String> before, Set<String> after) {
     levelsBefore = logLevels.beforeChange();
-    unapplied.beforeChange(before);
-    unapplied.beforeChange(after);
-    unapplied.beforeAddition(after.stream().filter(key -> !before.contains(key)).toList());
+    values.beforeChange(before);
+    values.beforeChange(after);
+    List<String> added = after.stream().filter(key -> !before.contains(key)).toList();
+    values.beforeAddition(added, unapplied.keys());
   }
 
   /** Publishes a change that is not empty, and reports all keys that now need a restart. */
@@ -57,7 +60,7 @@ final class LiveChanges {
             bucket);
       }
     }
-    List<UnappliedKeys.Value> before = unapplied.currentValues(changed);
+    List<BeanValues.Value> before = unapplied.currentValues(changed);
     try {
       restorer.beforeRefresh(before);
       context.publishEvent(new ConfigChangedEvent(bucket, changed));

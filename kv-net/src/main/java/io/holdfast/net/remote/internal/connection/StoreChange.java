@@ -10,22 +10,36 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class StoreChange {
-  /** Longer than an election. */
-  private static final Duration WAIT = Duration.ofSeconds(10);
+  private enum State {
+    /** No other store has been found. */
+    NO_OTHER_STORE,
+    /** Another store was skipped, because the client's own may still be found. */
+    WAITING_FOR_OWN,
+    /** The wait is over, and another store is accepted for {@link StoreChange#ALLOWED_FOR}. */
+    CHANGE_ALLOWED
+  }
+
+  /** How long the client's own store may stay unready. Longer than an election. */
+  private static final Duration UNREADY_WAIT = Duration.ofSeconds(10);
 
   /** Applies if no round ends, because an unready node keeps closing the connection. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(15);
+  private static final Duration MAX_UNREADY_WAIT = Duration.ofSeconds(15);
 
   /** Ends the repeated search if the other store has disappeared. */
   private static final Duration MAX_SEARCH = Duration.ofSeconds(20);
 
+  /** How long new rounds may accept another store, before the wait starts again. */
+  private static final Duration ALLOWED_FOR = Duration.ofSeconds(10);
+
   private final Clock clock;
+  private State state = State.NO_OTHER_STORE;
+
+  /** When the current state began. */
+  private long enteredNanos;
 
   /** The round that has skipped another store, and may still find the client's own. */
-  private @Nullable ConnectRound<?> deciding;
+  private @Nullable ConnectRound<?> decidingRound;
 
-  private @Nullable Long skippedNanos;
-  private @Nullable Long allowedNanos;
   private boolean ownAnswered;
 
   StoreChange(Clock clock) {
@@ -35,7 +49,10 @@ final class StoreChange {
   /** Returns the state for a search that replaces this one's. The wait does not start again. */
   StoreChange continued() {
     var next = new StoreChange(clock);
-    next.skippedNanos = skippedNanos;
+    if (state == State.WAITING_FOR_OWN) {
+      next.state = state;
+      next.enteredNanos = enteredNanos;
+    }
     return next;
   }
 
@@ -46,38 +63,46 @@ final class StoreChange {
 
   /** Returns whether the other store that {@code round} has found may be used now. */
   boolean tryAccept(ConnectRound<?> round) {
-    if (isWithin(WAIT, allowedNanos)) {
+    if (isChangeAllowed()) {
       return true;
     }
-    if (skippedNanos == null) {
-      skippedNanos = clock.nanos();
+    if (state != State.WAITING_FOR_OWN) {
+      enter(State.WAITING_FOR_OWN);
     }
-    if (deciding == null) {
-      deciding = round;
+    if (decidingRound == null) {
+      decidingRound = round;
     }
-    return ownAnswered && !isWithin(MAX_WAIT, skippedNanos);
+    return ownAnswered && !enteredWithin(MAX_UNREADY_WAIT);
   }
 
   /** Returns whether the end of {@code round} allows the change, which then needs a new round. */
   boolean allowAfter(ConnectRound<?> round) {
-    if (round != deciding || round.isPending()) {
+    if (round != decidingRound || round.isPending()) {
       return false;
     }
-    deciding = null;
-    if (ownAnswered && isWithin(WAIT, skippedNanos)) {
+    decidingRound = null;
+    if (ownAnswered && enteredWithin(UNREADY_WAIT)) {
       return false;
     }
-    skippedNanos = null;
-    allowedNanos = clock.nanos();
+    enter(State.CHANGE_ALLOWED);
     return true;
   }
 
   /** Returns whether the search must continue by itself, since the client's calls may be rare. */
   boolean isPending() {
-    return isWithin(MAX_SEARCH, skippedNanos) || isWithin(WAIT, allowedNanos);
+    return (state == State.WAITING_FOR_OWN && enteredWithin(MAX_SEARCH)) || isChangeAllowed();
   }
 
-  private boolean isWithin(Duration time, @Nullable Long startNanos) {
-    return startNanos != null && clock.nanos() - startNanos < time.toNanos();
+  private boolean isChangeAllowed() {
+    return state == State.CHANGE_ALLOWED && enteredWithin(ALLOWED_FOR);
+  }
+
+  private void enter(State next) {
+    enteredNanos = clock.nanos();
+    state = next;
+  }
+
+  private boolean enteredWithin(Duration time) {
+    return clock.nanos() - enteredNanos < time.toNanos();
   }
 }

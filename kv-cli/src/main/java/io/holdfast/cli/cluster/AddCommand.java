@@ -3,6 +3,7 @@ package io.holdfast.cli.cluster;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.internal.ServerMessages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
@@ -35,6 +36,8 @@ final class AddCommand extends JoinTokenCommand {
   private static CompletionStage<String> classify(Throwable failure) {
     String message = String.valueOf(Waiting.causeOf(failure).getMessage());
     return CompletableFuture.failedStage(
-        message.contains("already has a node") ? new AlreadyExistsException(message) : failure);
+        message.contains(ServerMessages.NODE_EXISTS)
+            ? new AlreadyExistsException(message)
+            : failure);
   }
 }

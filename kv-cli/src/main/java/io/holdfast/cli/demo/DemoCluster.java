@@ -72,7 +72,7 @@ final class DemoCluster implements DemoStore {
     if (console) {
       output
           .lines()
-          .filter(line -> line.startsWith("console on "))
+          .filter(line -> line.startsWith(CliProcess.CONSOLE_PREFIX))
           .findFirst()
           .ifPresent(line -> consoles.add(name + " (pid " + started.pid() + "): " + line));
     }

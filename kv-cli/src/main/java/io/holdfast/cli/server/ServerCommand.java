@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.cli.config.ServerConfig.Settings;
+import io.holdfast.cli.support.CliProcess;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
@@ -276,7 +277,7 @@ public final class ServerCommand implements Callable<Integer> {
                 spec.commandLine()
                     .getOut()
                     .println(
-                        "console on "
+                        CliProcess.CONSOLE_PREFIX
                             + url.replaceFirst("//(0[.]0[.]0[.]0|\\[[0:]+])", "//localhost")
                             + "/ui"));
   }

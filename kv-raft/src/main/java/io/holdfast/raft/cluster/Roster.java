@@ -2,6 +2,7 @@ package io.holdfast.raft.cluster;
 
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -164,7 +165,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   Roster with(String name, InetSocketAddress address) {
     if (named(name).isPresent()) {
       throw new InvalidArgumentException(
-          ("the cluster already has a node '%1$s': choose another name or, if it lost its join "
+          ("the cluster "
+                  + ServerMessages.NODE_EXISTS
+                  + " '%1$s': choose another name or, if it lost its join "
                   + "token or its data, get a new token with 'holdfast cluster heal %1$s'")
               .formatted(name));
     }

@@ -3,6 +3,7 @@ package io.holdfast.raft.write;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.ServerMessages;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,9 @@ final class WriteGate {
     }
     if (!vital && !hasSpace.getAsBoolean()) {
       return new UnavailableException(
-          "nothing was written: the disk has no space for the log to grow; free some "
+          "nothing was written: "
+              + ServerMessages.DISK_FULL
+              + " for the log to grow; free some "
               + "space. Deletes, releases and renewals still work");
     }
     return null;

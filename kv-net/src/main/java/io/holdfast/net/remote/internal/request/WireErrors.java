@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.request;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
@@ -117,7 +118,7 @@ public final class WireErrors {
 
   /** Returns whether a full disk refused a write. That has no code of its own. */
   static boolean isDiskFull(WireError error) {
-    return error.description().contains("the disk has no space");
+    return error.description().contains(ServerMessages.DISK_FULL);
   }
 
   /** Like {@link #isDiskFull}, but also true for a disk so full that deletes are refused. */

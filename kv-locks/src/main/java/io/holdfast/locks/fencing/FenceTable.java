@@ -3,10 +3,10 @@ package io.holdfast.locks.fencing;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.locks.internal.fence.FenceFailures;
+import io.holdfast.locks.internal.fence.OutdatedSnapshotException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -155,7 +155,7 @@ public final class FenceTable {
       if (dialect == Dialect.MYSQL) {
         write.lockOrInsert();
         if (mayHaveRead && write.isChangedSinceSnapshot()) {
-          throw new SQLTransactionRollbackException(FenceFailures.outdated(resource), "40001");
+          throw new OutdatedSnapshotException(resource, null);
         }
       }
       if (dialect != Dialect.POSTGRESQL || !write.upsertToken()) {

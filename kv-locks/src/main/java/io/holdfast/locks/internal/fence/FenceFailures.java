@@ -2,7 +2,6 @@ package io.holdfast.locks.internal.fence;
 
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,6 @@ public final class FenceFailures {
   /** An unknown table in PostgreSQL, MySQL and H2. */
   private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
 
-  private static final String OUTDATED =
-      "': this transaction reads from a snapshot that is older than the previous holder's"
-          + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
-
   private FenceFailures() {}
 
   /** Connector/J reports a lock timeout as SQL Server does a deadlock: as 40001 with code 1205. */
@@ -37,7 +32,7 @@ public final class FenceFailures {
       return new SQLTimeoutException(timedOut(resource), e.getSQLState(), e.getErrorCode(), e);
     }
     return mySql && e.getErrorCode() == RECORD_CHANGED
-        ? new SQLTransactionRollbackException(outdated(resource), "40001", e)
+        ? new OutdatedSnapshotException(resource, e)
         : e;
   }
 
@@ -61,10 +56,9 @@ public final class FenceFailures {
   }
 
   public static String outdated(String resource) {
-    return "cannot fence '" + resource + OUTDATED;
-  }
-
-  public static boolean isOutdated(Exception failure) {
-    return String.valueOf(failure.getMessage()).endsWith(OUTDATED);
+    return "cannot fence '"
+        + resource
+        + "': this transaction reads from a snapshot that is older than the previous holder's"
+        + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
   }
 }

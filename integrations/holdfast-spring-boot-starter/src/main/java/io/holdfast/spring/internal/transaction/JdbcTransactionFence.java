@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.locks.internal.fence.FenceFailures;
+import io.holdfast.locks.internal.fence.OutdatedSnapshotException;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
@@ -67,10 +68,9 @@ public final class JdbcTransactionFence {
       transaction.fenced(database, holder, grant);
     } catch (SQLTimeoutException e) {
       throw new CannotAcquireLockException(String.valueOf(e.getMessage()), e);
+    } catch (OutdatedSnapshotException e) {
+      throw new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), e);
     } catch (SQLException e) {
-      if (FenceFailures.isOutdated(e)) {
-        throw new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), e);
-      }
       if (FenceFailures.isMissingTable(e.getSQLState())) {
         throw new MissingTableException(grant.name(), e);
       }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * ReadIndex. If a JRaft upgrade renames the thread, all tasks run in the pool again.
  */
 public final class JRaftExecutor extends ThreadPoolExecutor {
-  private static final String APPENDING_THREAD = "JRaft-NodeImpl-Disruptor-";
+  static final String APPENDING_THREAD = "JRaft-NodeImpl-Disruptor-";
   private static final JRaftExecutor SHARED = new JRaftExecutor();
   private static final Set<String> GROUPS = new HashSet<>();
 

@@ -1,6 +1,5 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
@@ -13,6 +12,8 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.JetStreamException;
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.net.extension.WireError;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,8 @@ public final class WireErrors {
       default ->
           error.code() == 503
               ? new UnavailableException(detail)
-              : new InvalidArgumentException(detail);
+              : new InvalidArgumentException(
+                  detail, new JetStreamException(error.errCode(), detail));
     };
   }
 

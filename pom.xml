@@ -709,7 +709,8 @@
       <properties>
         <maven.compiler.compilerId>javac-with-lint</maven.compiler.compilerId>
         <!-- The module lints object to automatic modules, optional dependencies and exports to later modules. -->
-        <lint.options>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true -XepDisableWarningsInGeneratedCode</lint.options>
+        <!-- InvalidBlockTag does not know the standard tag @hidden. Doclint checks the tags of the API. -->
+        <lint.options>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true -XepDisableWarningsInGeneratedCode -Xep:InvalidBlockTag:OFF</lint.options>
         <lint.main>${lint.options} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</lint.main>
         <lint.test>${lint.options} -Xep:NullAway:OFF</lint.test>
         <!-- Actors ignore futures, update volatiles and share exceptions and StringBuffers on purpose. -->

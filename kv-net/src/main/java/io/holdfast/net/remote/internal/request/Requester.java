@@ -36,13 +36,21 @@ import org.jspecify.annotations.Nullable;
 public final class Requester implements CallSender, Transport.Listener {
 
   /**
+   * The bytes of ordinary writes on the connection, and so the most that a renewal waits behind.
+   */
+  private static final int WRITE_WINDOW_BYTES = 4 << 20;
+
+  /** The minimum charge for a write, which limits their number to 1,024. */
+  private static final int MIN_WRITE_BYTES = 4096;
+
+  /**
    * The share of the connection that one kind of caller has.
    *
    * @param executor completes their calls
    */
-  private record Share(Executor executor, AtomicInteger inFlight, WriteWindow writes) {
-    Share(Executor executor, WriteWindow writes) {
-      this(executor, new AtomicInteger(), writes);
+  private record Share(Executor executor, AtomicInteger inFlight, FairLimiter writes) {
+    Share(Executor executor) {
+      this(executor, new AtomicInteger(), new FairLimiter(WRITE_WINDOW_BYTES));
     }
   }
 
@@ -68,12 +76,15 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Share ordinary;
 
   /** Separate, so that an application that saturates the connection can still use its locks. */
-  private final Share direct;
+  private final Share direct = new Share(Runnable::run);
 
   private final OverdueCalls overdue;
 
   /** Keeps calls timing out even if a full heap breaks the chain of timers. */
   private final Scheduler.Cancellation sweep;
+
+  /** How long the last answered ordinary write took once it was sent. */
+  private volatile long writeNanos;
 
   private volatile boolean closed;
 
@@ -83,9 +94,8 @@ public final class Requester implements CallSender, Transport.Listener {
     this.scheduler = scheduler;
     this.callbacks = new CallbackExecutor(scheduler);
     this.order = new WriteOrder(callbacks);
+    this.ordinary = new Share(callbacks);
     this.timeout = options.requestTimeout();
-    this.ordinary = new Share(callbacks, new WriteWindow(transport, scheduler.clock(), timeout));
-    this.direct = new Share(Runnable::run, ordinary.writes.anotherOnSameConnection());
     this.attemptTimeout = options.attemptTimeout();
     this.maxInFlight = options.maxInFlight();
     this.events = events;
@@ -164,14 +174,27 @@ public final class Requester implements CallSender, Transport.Listener {
     if ((reserved && !ordered) || call.writeBytes() < 0) {
       start(pending);
     } else {
-      WriteWindow window = ordered ? ordinary.writes : share.writes;
-      window.enqueue(
-          pending,
-          call.writeBytes(),
-          permit -> claim.permit = permit,
-          () -> startWrite(pending, window, started));
+      queueWrite(call, claim, ordered ? ordinary : share, started);
     }
     return claim.result;
+  }
+
+  /** Starts a write once it fits into the write window of {@code share}. */
+  private void queueWrite(Call call, Claim claim, Share share, long started) {
+    var permit =
+        share.writes.submit(
+            this,
+            Math.max(MIN_WRITE_BYTES, call.writeBytes()),
+            turn -> {
+              // The write may end before submit returns.
+              claim.permit = turn;
+              startWrite(claim.pending, started);
+            });
+    claim.permit = permit;
+    if (claim.pending.outcome().isDone()) {
+      // It may have been aborted in the queue, before the claim had its permit.
+      permit.release();
+    }
   }
 
   /** Releases the claim of a call that has ended, and records the outcome. */
@@ -179,7 +202,7 @@ public final class Requester implements CallSender, Transport.Listener {
     try {
       if (failure == null && claim.permit != null) {
         // Before the release, which starts the writes that are judged by this time.
-        claim.share.writes.answered(claim.pending);
+        writeNanos = scheduler.clock().nanos() - claim.pending.sentNanos();
       }
     } finally {
       claim.release();
@@ -261,11 +284,19 @@ public final class Requester implements CallSender, Transport.Listener {
     }
   }
 
-  private void startWrite(PendingCall pending, WriteWindow window, long queuedNanos) {
+  /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
+  private void startWrite(PendingCall pending, long queuedNanos) {
+    long total = timeout.toNanos();
+    long needed = Math.max(total / 4, Math.min(total / 2, 2 * writeNanos));
     if (closed) {
       pending.abort("the store was closed");
-    } else if (window.isTooLate(queuedNanos)) {
-      window.refuse(pending);
+    } else if (scheduler.clock().nanos() - queuedNanos > total - needed && transport.connected()) {
+      pending.fail(
+          new OverloadedException(
+              pending.describe()
+                  + ": not sent, because earlier writes to "
+                  + transport.url()
+                  + " are still unanswered; retry with fewer at a time"));
     } else {
       start(pending);
     }

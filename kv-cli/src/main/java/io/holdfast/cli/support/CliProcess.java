@@ -13,10 +13,10 @@ public final class CliProcess {
   /** The prefix of the line in which a server prints its URL. */
   public static final String LISTENING = "listening on ";
 
-  /** A name instead of a reference, because the main class depends on every command. */
   /** Begins the line in which a server prints the address of its console. */
   public static final String CONSOLE_PREFIX = "console on ";
 
+  /** A name instead of a reference, because the main class depends on every command. */
   private static final String MAIN_CLASS = "io.holdfast.cli.Holdfast";
 
   private CliProcess() {}

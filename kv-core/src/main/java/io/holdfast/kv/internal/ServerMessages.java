@@ -11,5 +11,15 @@ public final class ServerMessages {
   /** A write was refused, because the log cannot grow. */
   public static final String DISK_FULL = "the disk has no space";
 
+  /** Each report of a full disk has one of these two phrases. */
+  public static final String NO_SPACE = "no space";
+
+  public static final String FREE_SPACE = "free space";
+
   private ServerMessages() {}
+
+  /** Returns the end of the message of a request that a server has rejected with {@code code}. */
+  public static String codeSuffix(int code) {
+    return "(" + code + ")";
+  }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
 import io.holdfast.raft.storage.internal.Shortage;
@@ -108,7 +109,7 @@ final class ChannelFile implements DiskFile {
       withoutInterrupt(() -> writeFully(from, position));
     } catch (IOException e) {
       throw outOfSpace(e, from.remaining())
-          ? new NoSpaceException("no space left for " + file, e)
+          ? new NoSpaceException(ServerMessages.NO_SPACE + " left for " + file, e)
           : e;
     }
   }

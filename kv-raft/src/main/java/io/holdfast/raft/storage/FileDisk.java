@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.internal.DesktopFiles;
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
 import io.holdfast.raft.storage.internal.LocalDigits;
@@ -111,7 +112,7 @@ final class FileDisk implements Disk {
   /** Any change of a directory can need space, on a copy-on-write file system even a deletion. */
   private static IOException translate(Path file, IOException failure) {
     return Shortage.ofSpace(failure)
-        ? new NoSpaceException("no space left for " + file, failure)
+        ? new NoSpaceException(ServerMessages.NO_SPACE + " left for " + file, failure)
         : failure;
   }
 

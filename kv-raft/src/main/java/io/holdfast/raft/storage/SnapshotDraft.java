@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
 import io.holdfast.raft.storage.SnapshotFolder.Draft;
@@ -113,7 +114,8 @@ final class SnapshotDraft extends OutputStream implements Draft {
     } catch (NoSpaceException e) {
       close();
       throw new DiskFullException(
-          "no space for a snapshot at "
+          ServerMessages.NO_SPACE
+              + " for a snapshot at "
               + path
               + ": the previous one is kept; free space, then try again",
           e);

@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.Internal;
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
@@ -259,7 +260,8 @@ public final class SnapshotFolder implements AutoCloseable {
 
   private DiskFullException noSpace(NoSpaceException cause) {
     return new DiskFullException(
-        "no space for a snapshot at " + folder + ": free space, then try again", cause);
+        ServerMessages.NO_SPACE + " for a snapshot at " + folder + ": free space, then try again",
+        cause);
   }
 
   private void hold(SnapshotFile newest) {

@@ -8,8 +8,8 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.StorageKind;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.internal.JetStreamException;
 import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LocksOptions;
@@ -196,9 +196,9 @@ public final class LockBucket {
     }
   }
 
+  /** The remote store ends the message of a rejected request with the server's error code. */
   private static boolean isNatsError(Throwable failure, int code) {
     return Waiting.causeOf(failure) instanceof InvalidArgumentException rejected
-        && rejected.getCause() instanceof JetStreamException error
-        && error.code() == code;
+        && String.valueOf(rejected.getMessage()).endsWith(ServerMessages.codeSuffix(code));
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.disk;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.engine.Replica;
 import io.holdfast.raft.engine.internal.SpaceWait;
 import io.holdfast.raft.storage.DiskFullException;
@@ -63,11 +64,12 @@ public final class WaitingDisk extends ForwardingDisk implements AutoCloseable {
               change.run(repeated);
             } catch (NoSpaceException e) {
               throw new DiskFullException(
-                  "no space to change " + file + ": free space to resume writes", e);
+                  ServerMessages.NO_SPACE + " to change " + file + ": free space to resume writes",
+                  e);
             }
           });
     } catch (DiskFullException closing) {
-      throw new NoSpaceException("no space left for " + file, closing);
+      throw new NoSpaceException(ServerMessages.NO_SPACE + " left for " + file, closing);
     }
   }
 

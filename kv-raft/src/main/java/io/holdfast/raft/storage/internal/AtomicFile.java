@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage.internal;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.Disk;
@@ -137,7 +138,10 @@ public final class AtomicFile {
       } catch (NoSpaceException e) {
         disk.delete(temporary);
         throw new DiskFullException(
-            "no space to replace " + path + ": the file is unchanged; free space to resume writes",
+            ServerMessages.NO_SPACE
+                + " to replace "
+                + path
+                + ": the file is unchanged; free space to resume writes",
             e);
       }
     } catch (IOException e) {

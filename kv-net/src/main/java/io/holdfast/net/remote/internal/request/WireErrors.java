@@ -12,7 +12,6 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
-import io.holdfast.kv.internal.JetStreamException;
 import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.net.extension.WireError;
 import java.util.regex.Pattern;
@@ -57,7 +56,8 @@ public final class WireErrors {
   }
 
   public static HoldfastException of(WireError error, Target target) {
-    String detail = target + ": " + error.description() + " (" + error.errCode() + ")";
+    String detail =
+        target + ": " + error.description() + " " + ServerMessages.codeSuffix(error.errCode());
     if (isRetryable(error) && !isOverload(error)) {
       return new UnavailableException(detail + ": the request had no effect and can be retried");
     }
@@ -84,8 +84,7 @@ public final class WireErrors {
       default ->
           error.code() == 503
               ? new UnavailableException(detail)
-              : new InvalidArgumentException(
-                  detail, new JetStreamException(error.errCode(), detail));
+              : new InvalidArgumentException(detail);
     };
   }
 
@@ -125,7 +124,8 @@ public final class WireErrors {
 
   /** Like {@link #isDiskFull}, but also true for a disk so full that deletes are refused. */
   static boolean reportsLackOfSpace(WireError error) {
-    return error.description().contains("no space") || error.description().contains("free space");
+    return error.description().contains(ServerMessages.NO_SPACE)
+        || error.description().contains(ServerMessages.FREE_SPACE);
   }
 
   /** Returns whether the server reported an unknown outcome. */

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage.internal.segment;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.LogOptions;
@@ -54,7 +55,8 @@ final class DiskHeadroom {
     if (found.isInsufficient()) {
       throw new DiskFullException(
           ("only %s bytes are free at %s, but the next log segment and snapshot need %s: "
-                  + "free space, or delete keys")
+                  + ServerMessages.FREE_SPACE
+                  + ", or delete keys")
               .formatted(found.usable(), folder, found.needed()));
     }
   }

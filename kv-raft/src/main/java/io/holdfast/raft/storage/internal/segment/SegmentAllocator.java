@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage.internal.segment;
 
+import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
@@ -153,7 +154,8 @@ public final class SegmentAllocator {
 
   private DiskFullException noSpace(int bytes, NoSpaceException cause) {
     return new DiskFullException(
-        ("no space for a log segment of %s bytes at %s: nothing was written; free space "
+        (ServerMessages.NO_SPACE
+                + " for a log segment of %s bytes at %s: nothing was written; free space "
                 + "to resume writes")
             .formatted(bytes, folder),
         cause);

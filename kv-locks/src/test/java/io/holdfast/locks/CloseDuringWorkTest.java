@@ -99,6 +99,8 @@ class CloseDuringWorkTest {
     var unused = alice.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
     var other = bob.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
     world.time.advance(ofSeconds(1));
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
 
     world.get(alice.locks.closeAsync().thenRun(alice.link::cut));
 

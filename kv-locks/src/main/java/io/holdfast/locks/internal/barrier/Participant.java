@@ -323,7 +323,7 @@ final class Participant implements LeaseListener {
   }
 
   private void onRetry(Throwable error) {
-    if (abandoned && lease.term().ended() != null) {
+    if (abandoned && !session.cleanups.shouldRetry(lease.term().ended(), error)) {
       finish();
     }
   }

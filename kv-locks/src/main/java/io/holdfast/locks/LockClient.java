@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
@@ -13,6 +14,7 @@ import io.holdfast.locks.internal.barrier.CountedLatch;
 import io.holdfast.locks.internal.barrier.LeasedBarrier;
 import io.holdfast.locks.internal.barrier.NamedBarrier;
 import io.holdfast.locks.internal.barrier.NamedLatch;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
@@ -48,14 +50,17 @@ import org.jspecify.annotations.Nullable;
  * Creates the lock recipes of one client and manages its shutdown. Mutable state is confined to the
  * session's mailbox.
  */
-final class LockClient implements Locks, KeptLocks.Owner {
+final class LockClient implements Locks, ClosingClient {
   private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
   private final HoldRegistry holds;
   private final Runnable afterClose;
 
-  /** Completed with the holds that remained when closing began. */
+  /** Completed in the mailbox when closing begins, with the holds that remain. */
+  private final CompletableFuture<DrainReport> remaining = new CompletableFuture<>();
+
+  /** Completed with those holds when closing has ended. */
   private final CompletableFuture<DrainReport> closed = new CompletableFuture<>();
 
   private final AtomicReference<@Nullable ShutdownDrain> onShutdown = new AtomicReference<>();
@@ -250,6 +255,16 @@ final class LockClient implements Locks, KeptLocks.Owner {
     return session.context.around(closed.copy());
   }
 
+  @Override
+  public DrainReport drainBounded(Duration longest) throws InterruptedException {
+    var unused = drainAsync(longest);
+    DrainReport report = Waiting.on(remaining);
+    if (!awaitClosed()) {
+      holds.kept().report();
+    }
+    return report;
+  }
+
   private static void checkNotNegative(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
@@ -284,6 +299,7 @@ final class LockClient implements Locks, KeptLocks.Owner {
       closing = true;
       var left = holds.all().stream().map(held -> new DrainReport.Left(held.name(), held.token()));
       var report = new DrainReport(left.toList());
+      remaining.complete(report);
       session.calls.close();
       List.copyOf(observations).forEach(HolderWatch::close);
       var unused =
@@ -317,21 +333,29 @@ final class LockClient implements Locks, KeptLocks.Owner {
     Duration timeout = Session.clamp(session.options.closeTimeout());
     long startNanos = session.clock.nanos();
     try {
-      Closing.await(this::closeAsync, timeout);
       // A later call from a task does not wait, or two tasks could wait for each other.
-      if (earlier == null || !holds.kept().needsCurrentThread()) {
+      if (awaitClosed() && (earlier == null || !holds.kept().needsCurrentThread())) {
         Duration left = timeout.minusNanos(session.clock.nanos() - startNanos);
         holds.kept().await(left, earlier == null ? own : earlier);
       }
-    } catch (TimeoutException e) {
-      log.warn("Timed out deleting the lease; it will expire after its TTL");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("unexpected failure while closing the lock client", e);
     } finally {
       own.complete(null);
       if (earlier == null) {
         holds.kept().report();
       }
+    }
+  }
+
+  /** Closes the client, and returns whether that has ended within the close timeout. */
+  private boolean awaitClosed() {
+    try {
+      Closing.await(this::closeAsync, session.options.closeTimeout());
+      return true;
+    } catch (TimeoutException e) {
+      log.warn("Timed out deleting the lease; it will expire after its TTL");
+      return false;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("unexpected failure while closing the lock client", e);
     }
   }
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.internal.hold.AsyncSection;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -145,5 +146,20 @@ class CloseDuringWorkTest {
     alice.link.cut();
 
     assertTrue(world.time.runUntil(alice.locks.closeAsync()::isDone, ofSeconds(20)));
+  }
+
+  @Test
+  void shouldEndABoundedDrainWhileTheStoreIsUnreachable() throws Exception {
+    var locks =
+        Locks.on(alice.link.store(), LocksOptions.on(alice.scheduler).closeTimeout(ofMillis(10)));
+    world.get(locks.mutex("a").acquireAsync(LONG));
+    alice.link.cut();
+    var closed = locks.closeAsync();
+    world.settle();
+
+    DrainReport report = ((ClosingClient) locks).drainBounded(LONG);
+
+    assertEquals("a", report.left().get(0).lock());
+    assertFalse(closed.isDone());
   }
 }

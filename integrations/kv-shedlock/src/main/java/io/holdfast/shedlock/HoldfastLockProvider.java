@@ -10,6 +10,7 @@ import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.hold.HoldWork;
 import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.locks.internal.namespace.Namespace;
@@ -180,13 +181,14 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * until they end, and closes the provider. A task that does not end in time keeps its lock until
    * it ends or its lease expires.
    *
-   * @param timeout the maximum time to wait for the tasks
+   * @param timeout the maximum time to wait for the tasks; the store may take {@link
+   *     LocksOptions#closeTimeout} more
    * @return the locks that were not unlocked in time
    * @throws InterruptedException if interrupted while waiting
    * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is negative
    */
   public DrainReport drain(Duration timeout) throws InterruptedException {
-    DrainReport report = locks.drain(timeout);
+    DrainReport report = ((ClosingClient) locks).drainBounded(timeout);
     afterClose.run();
     return report;
   }

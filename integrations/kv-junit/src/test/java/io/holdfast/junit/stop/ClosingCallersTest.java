@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,9 +83,9 @@ class ClosingCallersTest {
   }
 
   /** The manual's example. */
-  private boolean shutDown() throws InterruptedException {
+  private boolean shutDown() throws Exception {
     try {
-      locks.drain(Duration.ofSeconds(20));
+      locks.drainAsync(Duration.ofSeconds(20)).get(25, TimeUnit.SECONDS);
     } finally {
       locks.close();
       store.close();

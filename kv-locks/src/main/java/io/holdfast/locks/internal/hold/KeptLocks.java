@@ -25,11 +25,6 @@ public final class KeptLocks {
   private static final Log log = Log.of(Locks.class);
   private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
 
-  /** A lock client that keeps locks. */
-  public interface Owner {
-    KeptLocks keptLocks();
-  }
-
   private final Session session;
 
   /** The number of kept locks of each lease. Confined to the session's mailbox. */
@@ -46,7 +41,7 @@ public final class KeptLocks {
 
   /** Returns the holds of a drain that the client's own warning has not named. */
   public static List<DrainReport.Left> unreported(Locks locks, DrainReport report) {
-    List<String> named = locks instanceof Owner own ? own.keptLocks().reported : List.of();
+    List<String> named = locks instanceof ClosingClient own ? own.keptLocks().reported : List.of();
     return report.left().stream().filter(left -> !named.contains(left.lock())).toList();
   }
 

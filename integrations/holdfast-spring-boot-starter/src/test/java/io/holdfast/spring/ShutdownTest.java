@@ -187,4 +187,27 @@ class ShutdownTest {
       assertEquals(1, log.count("still held at shutdown", "of-parent"));
     }
   }
+
+  @Test
+  void shouldGiveTheParentsDrainTheLongerTimeoutOfAChild() throws Exception {
+    var parent =
+        Applications.start(
+            Applications.Empty.class, Applications.MEMORY, "holdfast.shutdown-timeout=1ms");
+    new SpringApplicationBuilder(Applications.Starter.class)
+        .parent(parent)
+        .web(WebApplicationType.NONE)
+        .registerShutdownHook(false)
+        .run("--holdfast.shutdown-timeout=1m");
+    var mutex = parent.getBean(Locks.class).mutex("a");
+    var closer = new Thread(parent::close);
+    try (var held = mutex.tryAcquire().orElseThrow()) {
+      var waiting = mutex.acquireAsync(Duration.ofMinutes(1));
+      closer.start();
+      Applications.await("the drain", waiting::isDone);
+      closer.join(200);
+
+      assertTrue(held.held());
+    }
+    closer.join();
+  }
 }

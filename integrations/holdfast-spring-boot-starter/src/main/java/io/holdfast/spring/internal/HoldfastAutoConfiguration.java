@@ -117,10 +117,7 @@ public class HoldfastAutoConfiguration {
     LockDrain ofParent =
         parent == null ? null : parent.getBeanProvider(LockDrain.class).getIfAvailable();
     return new LockDrain(
-        locks,
-        properties.shutdownTimeout(),
-        defaults.options().closeTimeout(),
-        ofParent != null && ofParent.locks() == locks);
+        locks, properties.shutdownTimeout(), defaults.options().closeTimeout(), ofParent);
   }
 
   @Bean

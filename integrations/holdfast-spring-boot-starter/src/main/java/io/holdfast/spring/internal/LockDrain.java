@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -16,19 +17,40 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Lets lock holders finish on shutdown. As an initializer it is created before the application's
  * beans, except those that the web server or a post-processor needs. So it is destroyed after them,
  * and they can use locks until the end.
- *
- * @param inherited whether a parent context drains the same client, which must then stay open
  */
-record LockDrain(Locks locks, Duration timeout, Duration closeTimeout, boolean inherited)
-    implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
+final class LockDrain implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
   private static final Log log = Log.of(LockDrain.class);
+
+  private final Locks locks;
+  private final Duration closeTimeout;
+
+  /** The drain of a parent context that has the same client, which must then stay open. */
+  private final @Nullable LockDrain owner;
+
+  private volatile Duration timeout;
+
+  LockDrain(Locks locks, Duration timeout, Duration closeTimeout, @Nullable LockDrain ofParent) {
+    this.locks = locks;
+    this.timeout = timeout;
+    this.closeTimeout = closeTimeout;
+    this.owner = ofParent != null && ofParent.locks == locks ? ofParent : null;
+    for (LockDrain each = owner; each != null; each = each.owner) {
+      each.allowAtLeast(timeout);
+    }
+  }
+
+  private synchronized void allowAtLeast(Duration ofChild) {
+    if (ofChild.compareTo(timeout) > 0) {
+      timeout = ofChild;
+    }
+  }
 
   @Override
   public void initialize(ListableBeanFactory beans) {}
 
   @Override
   public void destroy() throws InterruptedException, ExecutionException {
-    if (inherited) {
+    if (owner != null) {
       return;
     }
     try {

@@ -38,6 +38,7 @@ final class MapOrderNote {
             String map = parent;
             // Without brackets, a pattern such as com.shop* can begin at any dot.
             while (!entry.startsWith("[")
+                && !entry.startsWith("/")
                 && !hasSeveral.test(map)
                 && map.lastIndexOf('.') > map.lastIndexOf(']')) {
               map = map.substring(0, map.lastIndexOf('.'));

@@ -54,6 +54,7 @@ class SettingNotesTest {
     "a[/**] a.home, a",
     "a.[/**] a[/x], a",
     "a.get* a.put, a",
+    "a.cors./** a.name, ''",
     "a.com.x* a.org.y*, a",
     "a.com.x* b, ''",
     "myMap[/**] my-map[/x], myMap",

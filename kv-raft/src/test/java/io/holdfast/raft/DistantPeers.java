@@ -3,7 +3,6 @@ package io.holdfast.raft;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.command.CommandCodec;
@@ -46,7 +45,6 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
   private final ScheduledExecutorService network = Executors.newSingleThreadScheduledExecutor();
   private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
   private final AtomicInteger batches = new AtomicInteger();
-  private final AtomicInteger rounds = new AtomicInteger();
   private final AtomicInteger appends = new AtomicInteger();
   private volatile int leader = 1;
   private volatile int isolated;
@@ -71,9 +69,9 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
     return nodes.get(number).unanswered.get();
   }
 
-  /** Waits until more batches, read rounds and appends to one follower have overlapped. */
+  /** Waits until more batches and appends to one follower have overlapped. */
   void awaitOverlap() throws Exception {
-    var counts = Map.of("batches", batches, "read rounds", rounds, "appends", appends);
+    var counts = Map.of("batches", batches, "appends", appends);
     counts.values().forEach(count -> count.set(0));
     for (var each : counts.entrySet()) {
       Eventually.until(
@@ -108,7 +106,6 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
     private final int number;
     private final PeerLink link;
     private final SegmentedLog log;
-    private final Map<String, Integer> unconfirmed = new ConcurrentHashMap<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private final AtomicLong freeAt = new AtomicLong(System.nanoTime());
     private volatile long bytesPerSecond = Long.MAX_VALUE;
@@ -177,10 +174,6 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
 
     /** Counts a request as in flight until the result is called. */
     private Consumer<Message> track(Message request) {
-      if (request instanceof ReadIndexRequest read) {
-        count(rounds, unconfirmed.merge(read.getServerId(), 1, Integer::sum));
-        return reply -> unconfirmed.merge(read.getServerId(), -1, Integer::sum);
-      }
       if (hasEntries(request)) {
         count(appends, unanswered.incrementAndGet());
         return reply -> unanswered.decrementAndGet();

@@ -4,9 +4,9 @@ import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 
 /**
- * Decides whether a round of messages should start before the earlier ones have ended. That pays
- * only while rounds wait for the network. If processors or disks are the limit, fewer and larger
- * rounds are faster. No guarantee depends on the answer. Not thread-safe.
+ * Decides whether the replication of a batch, a round, should start before the earlier ones have
+ * ended. That pays only while rounds wait for the network. If processors or disks are the limit,
+ * fewer and larger rounds are faster. No guarantee depends on the answer. Not thread-safe.
  */
 public final class Overlap {
   /** The maximum number of rounds in flight. */
@@ -28,19 +28,13 @@ public final class Overlap {
   private static final int OVERLAPS_PER_LOG_LINE = 32;
   private static final Log logger = Log.of(Overlap.class);
 
-  private final String kind;
   private int score;
   private long overlaps;
-
-  /** {@code kind} names the rounds in the debug log. */
-  public Overlap(String kind) {
-    this.kind = kind;
-  }
 
   /** Records that a round has started before an earlier one ended. */
   public void occurred() {
     if (++overlaps % OVERLAPS_PER_LOG_LINE == 0) {
-      logger.debug("Overlapped {} more {}", OVERLAPS_PER_LOG_LINE, kind);
+      logger.debug("Overlapped {} more batches", OVERLAPS_PER_LOG_LINE);
     }
   }
 

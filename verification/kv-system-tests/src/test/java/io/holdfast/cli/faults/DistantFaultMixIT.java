@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link FaultMixIT} between nodes that are so far apart that batches and read rounds overlap. */
+/** {@link FaultMixIT} between nodes that are so far apart that batches overlap. */
 @Tag("G1")
 @Tag("G2")
 @Tag("soak")
@@ -28,11 +28,11 @@ class DistantFaultMixIT {
   Path directory = Path.of("");
 
   @Test
-  void shouldViolateNoGuaranteeWhileBatchesAndRoundsOverlap() throws Exception {
+  void shouldViolateNoGuaranteeWhileBatchesOverlap() throws Exception {
     FaultMixIT.play(directory, SHORT, ONE_WAY_MILLIS);
 
     Overlaps overlaps = Overlaps.loggedIn(directory);
     System.out.println(overlaps);
-    assertTrue(overlaps.exceed(new Overlaps(0, 0)), overlaps::toString);
+    assertTrue(overlaps.exceed(new Overlaps(0)), overlaps::toString);
   }
 }

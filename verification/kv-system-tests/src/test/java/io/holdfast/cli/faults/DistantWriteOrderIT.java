@@ -97,8 +97,6 @@ class DistantWriteOrderIT {
     connect(cluster.url(leader));
     Overlaps before = Overlaps.loggedIn(directory);
     Eventually.until(
-        PATIENCE,
-        "overlapping batches and rounds",
-        () -> Overlaps.loggedIn(directory).exceed(before));
+        PATIENCE, "overlapping batches", () -> Overlaps.loggedIn(directory).exceed(before));
   }
 }

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The batches and read rounds that the nodes of a {@link FaultCluster} have overlapped so far. */
-record Overlaps(long batches, long readRounds) {
+/** The batches that the nodes of a {@link FaultCluster} have overlapped so far. */
+record Overlaps(long batches) {
   /** Makes a node log the counts. */
   static final String JVM_OPTION =
       "-Dorg.slf4j.simpleLogger.log.io.holdfast.raft.engine.internal.Overlap=debug";
@@ -18,11 +18,11 @@ record Overlaps(long batches, long readRounds) {
       logs.append(
           Files.readString(directory.resolve("n" + node + ".err"), StandardCharsets.ISO_8859_1));
     }
-    return new Overlaps(sum(logs, "batches"), sum(logs, "read rounds"));
+    return new Overlaps(sum(logs));
   }
 
-  private static long sum(CharSequence logs, String kind) {
-    return Pattern.compile("Overlapped (\\d+) more " + kind)
+  private static long sum(CharSequence logs) {
+    return Pattern.compile("Overlapped (\\d+) more batches")
         .matcher(logs)
         .results()
         .mapToLong(line -> Long.parseLong(line.group(1)))
@@ -30,6 +30,6 @@ record Overlaps(long batches, long readRounds) {
   }
 
   boolean exceed(Overlaps earlier) {
-    return batches > earlier.batches && readRounds > earlier.readRounds;
+    return batches > earlier.batches;
   }
 }

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -258,11 +259,16 @@ final class LockClient implements Locks, ClosingClient {
   @Override
   public DrainReport drainBounded(Duration longest) throws InterruptedException {
     var unused = drainAsync(longest);
-    DrainReport report = Waiting.on(remaining);
+    try {
+      Duration limit = Session.clamp(longest).plus(Session.clamp(session.options.closeTimeout()));
+      remaining.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      log.debug("The timer of the drain did not fire; its scheduler may be closed", e);
+    }
     if (!awaitClosed()) {
       holds.kept().report();
     }
-    return report;
+    return Waiting.on(remaining);
   }
 
   private static void checkNotNegative(Duration longest) {

@@ -136,12 +136,23 @@ class HoldfastLockProviderTest {
   }
 
   @Test
+  void shouldEndADrainWhoseTimerNeverFires() throws Exception {
+    var provider = HoldfastLockProvider.on(fleet.store, alice.options.closeTimeout(NONE));
+    var lock = provider.lock(Fleet.asked(Fleet.LOCK, HOUR, NONE)).orElseThrow();
+
+    assertFalse(provider.drain(Duration.ofMillis(10)).isComplete());
+    assertFalse(bob.mayBegin());
+    lock.unlock();
+  }
+
+  @Test
   void shouldRenewTheLockOfALongTaskDuringADrain() throws Exception {
     var lock = begun(alice, HOUR, NONE);
     var drained = new FutureTask<>(() -> alice.provider.drain(HOUR));
     var drainer = new Thread(drained);
     drainer.start();
-    Eventually.until(MINUTE, "the drain waits", () -> drainer.getState() == Thread.State.WAITING);
+    Eventually.until(
+        MINUTE, "the drain waits", () -> drainer.getState() == Thread.State.TIMED_WAITING);
 
     fleet.time.advance(MINUTE);
     assertFalse(bob.mayBegin());

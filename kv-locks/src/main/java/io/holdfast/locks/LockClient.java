@@ -6,7 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
-import io.holdfast.kv.Waiting;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
@@ -260,7 +260,9 @@ final class LockClient implements Locks, ClosingClient {
   public DrainReport drainBounded(Duration longest) throws InterruptedException {
     var unused = drainAsync(longest);
     try {
-      Duration limit = Session.clamp(longest).plus(Session.clamp(session.options.closeTimeout()));
+      // The close timeout may be zero, but even a healthy scheduler needs some time.
+      Duration limit =
+          Session.clamp(longest).plus(Session.clamp(session.options.closeTimeout())).plusSeconds(1);
       remaining.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
       log.debug("The timer of the drain did not fire; its scheduler may be closed", e);
@@ -268,7 +270,11 @@ final class LockClient implements Locks, ClosingClient {
     if (!awaitClosed()) {
       holds.kept().report();
     }
-    return Waiting.on(remaining);
+    if (!remaining.isDone()) {
+      throw new UnavailableException(
+          "cannot drain the locks: their scheduler runs no tasks; drain on another thread, and close the scheduler afterwards");
+    }
+    return remaining.join();
   }
 
   private static void checkNotNegative(Duration longest) {

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
@@ -161,5 +162,14 @@ class CloseDuringWorkTest {
 
     assertEquals("a", report.left().get(0).lock());
     assertFalse(closed.isDone());
+  }
+
+  @Test
+  void shouldFailABoundedDrainIfTheSchedulerRunsNoTasks() {
+    var locks =
+        Locks.on(alice.link.store(), LocksOptions.on(alice.scheduler).closeTimeout(ofMillis(10)));
+
+    assertThrows(
+        UnavailableException.class, () -> ((ClosingClient) locks).drainBounded(ofMillis(1)));
   }
 }

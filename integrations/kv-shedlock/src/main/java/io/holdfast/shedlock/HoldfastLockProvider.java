@@ -181,11 +181,14 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * until they end, and closes the provider. A task that does not end in time keeps its lock until
    * it ends or its lease expires.
    *
+   * <p>Do not call it on the only thread of the scheduler, which could then renew no lock.
+   *
    * @param timeout the maximum time to wait for the tasks; the store may take {@link
    *     LocksOptions#closeTimeout} more
    * @return the locks that were not unlocked in time
    * @throws InterruptedException if interrupted while waiting
    * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is negative
+   * @throws io.holdfast.kv.UnavailableException if the scheduler runs no tasks
    */
   public DrainReport drain(Duration timeout) throws InterruptedException {
     DrainReport report = ((ClosingClient) locks).drainBounded(timeout);

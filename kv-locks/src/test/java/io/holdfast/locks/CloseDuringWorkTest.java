@@ -70,9 +70,24 @@ class CloseDuringWorkTest {
     world.settle();
     assertEquals(List.of("lock.b"), world.keys("lock.>"));
 
-    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    for (int i = 0; i < 3; i++) {
+      alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    }
     slower.complete(null);
     world.time.advance(ofSeconds(1));
+    assertEquals(List.of(), world.keys(">"));
+  }
+
+  @Test
+  void shouldRetryTheLastHandOverWithoutATimer() {
+    start(alice.locks.mutex("a"), work.minimalCompletionStage());
+    world.get(alice.locks.closeAsync());
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+    alice.link.failNext("commitAsync", new UnavailableException("no leader"));
+
+    work.complete(null);
+    world.settle();
+
     assertEquals(List.of(), world.keys(">"));
   }
 

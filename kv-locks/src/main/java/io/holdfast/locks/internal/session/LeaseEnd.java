@@ -17,6 +17,9 @@ final class LeaseEnd {
   private static final Log log = Log.of(SessionLease.class);
   private static final int MAX_DELETE_ATTEMPTS = 10;
 
+  /** The attempts for an abandoned lease that need no timer, which a closed client may lack. */
+  private static final int IMMEDIATE_ATTEMPTS = 3;
+
   /** When the lease is deleted. */
   enum Policy {
     /** At once, or after the safety margin if holders may still be working. */
@@ -38,7 +41,7 @@ final class LeaseEnd {
   /** Completes when the lease is deleted or left to expire, with whether it was still alive. */
   final CompletableFuture<Boolean> gone = new CompletableFuture<>();
 
-  /** Completes when the first request to delete the lease has succeeded or failed. */
+  /** Completes when the deletion has succeeded, has failed, or must wait for a timer. */
   final CompletableFuture<Void> attempted = new CompletableFuture<>();
 
   Policy policy = Policy.DELETE;
@@ -114,9 +117,15 @@ final class LeaseEnd {
           gone.complete(alive || uncertain);
         },
         error -> {
+          boolean sent = uncertain || error instanceof IndeterminateException;
+          if (Session.isRetryable(error)
+              && policy == Policy.EXPIRE
+              && attempt < IMMEDIATE_ATTEMPTS) {
+            send(backoff, attempt + 1, sent);
+            return;
+          }
           attempted.complete(null);
           if (Session.isRetryable(error) && attempt < MAX_DELETE_ATTEMPTS) {
-            boolean sent = uncertain || error instanceof IndeterminateException;
             session.afterUrgent(backoff.next(), () -> send(backoff, attempt + 1, sent));
           } else {
             log.debug(

@@ -481,7 +481,7 @@ public final class SessionLease {
     end.policy = LeaseEnd.Policy.EXPIRE;
   }
 
-  /** Deletes an abandoned lease. Awaits no retry, because a closed client may have no timer. */
+  /** Deletes an abandoned lease. Awaits no timer, because a closed client may have none. */
   public CompletableFuture<Void> deleteAbandoned() {
     end.delete();
     return end.attempted;

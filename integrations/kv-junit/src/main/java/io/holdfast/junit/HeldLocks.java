@@ -27,6 +27,7 @@ final class HeldLocks {
         // A released lock's entry has no owner, and an application's key has no attempt header.
         if (entry.owner().isPresent()
             && LockLayout.isHoldOrTicket(entry.headers())
+            && !ExpiringHolds.contains(entry.owner().get().key())
             && !ExpiringHolds.contains(entry.headers().first(LockLayout.ATTEMPT).orElseThrow())) {
           held.add(
               name.equals(LockLayout.LOCKS_BUCKET) ? nameIn(entry) : nameIn(entry) + " in " + name);

@@ -12,6 +12,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -176,19 +177,22 @@ class HoldfastTestTest {
   @HoldfastTest
   static class ClosedDuringTask {
     @Test
-    void leaves(KeyValueStore store) {
-      var started = new CompletableFuture<>();
+    void leaves(KeyValueStore store) throws InterruptedException {
+      int tasks = 1_100; // More than ExpiringHolds can remember one by one.
+      var started = new CountDownLatch(tasks);
       try (var locks = Locks.on(store)) {
-        var unused =
-            locks
-                .mutex("a")
-                .whileHeldAsync(
-                    LONG,
-                    held -> {
-                      started.complete(null);
-                      return new CompletableFuture<>();
-                    });
-        started.join();
+        for (int i = 0; i < tasks; i++) {
+          var unused =
+              locks
+                  .mutex("a" + i)
+                  .whileHeldAsync(
+                      LONG,
+                      held -> {
+                        started.countDown();
+                        return new CompletableFuture<>();
+                      });
+        }
+        started.await();
       }
     }
   }

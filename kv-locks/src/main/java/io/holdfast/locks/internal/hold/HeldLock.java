@@ -42,12 +42,12 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private static final Log log = Log.of(HeldLock.class);
 
   final HoldWork work = new HoldWork(this);
-  final String attempt;
 
   private final HoldRegistry registry;
   private final Session session;
   private final SessionLease lease;
   private final HoldKeys keys;
+  private final String attempt;
   private final RequesterId requester;
   private final FencingToken token;
   private final HoldSpan span;
@@ -358,7 +358,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     } else if (before instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
       if (work.isRunning()) {
-        ExpiringHolds.add(attempt);
+        ExpiringHolds.add(lost.reason() instanceof LossReason.Closed ? owner().key() : attempt);
       } else if (lost.reason() instanceof LossReason.TimeUp) {
         mailbox.execute(() -> stopped(lost.reason()));
       }

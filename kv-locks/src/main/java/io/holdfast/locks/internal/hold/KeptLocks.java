@@ -56,7 +56,7 @@ public final class KeptLocks {
               stopped -> stopped ? handOver(held) : DONE, session::postUrgent);
       if (held.work.isTask()) {
         handOvers.put(held, handOver);
-        ExpiringHolds.add(held.attempt);
+        ExpiringHolds.add(held.owner().key());
       }
     }
     tasks = Map.copyOf(handOvers);

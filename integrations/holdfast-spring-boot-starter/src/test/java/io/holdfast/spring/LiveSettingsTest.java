@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -48,6 +49,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 @Timeout(60)
 @Tag("extended")
@@ -633,6 +636,24 @@ class LiveSettingsTest {
 
       writer.edit().put("logging.level.shop.typo", "warn").commit();
       Applications.await("the correction", () -> Level.WARNING.equals(typo.getLevel()));
+    }
+  }
+
+  static class DefiningVerbosity {
+    @Bean
+    static BeanFactoryPostProcessor verbosity(ConfigurableEnvironment environment) {
+      var source = new MapPropertySource("late", Map.of("verbosity", "debug"));
+      return beans -> environment.getPropertySources().addLast(source);
+    }
+  }
+
+  @Test
+  void shouldApplyALevelWhosePlaceholderIsDefinedAfterTheImport() throws Exception {
+    Logger logger = Logger.getLogger("shop.late");
+    writer.edit().put("logging.level.shop.late", "${verbosity}").commit();
+    try (var context = start(DefiningVerbosity.class)) {
+      assertEquals("debug", context.getEnvironment().getProperty("logging.level.shop.late"));
+      assertEquals(Level.FINE, logger.getLevel());
     }
   }
 

@@ -26,35 +26,45 @@ final class InvalidLevels {
     if (bindsLevels(Binder.get(environment))) {
       return;
     }
-    var placeholders = new PropertySourcesPlaceholdersResolver(environment);
     var valid = new TreeMap<String, Object>();
     imported
         .values(environment)
         .forEach(
-            (key, value) -> {
-              var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
-              var binder = new Binder(ConfigurationPropertySources.from(alone), placeholders);
-              (bindsLevels(binder) ? valid : withheld).put(key, value);
-            });
+            (key, value) -> (isValid(key, value, environment) ? valid : withheld).put(key, value));
     imported.apply(valid, environment.getPropertySources());
   }
 
-  /** Warns of the withheld levels, and restores them so that they do not count as a change. */
-  void restore(BucketImport imported, ConfigurableEnvironment environment) {
+  /**
+   * Restores the withheld levels, so that they do not count as a change. Applies those whose
+   * placeholder has been defined since, and warns of the others.
+   */
+  void restore(BucketImport imported, ConfigurableEnvironment environment, LogLevels levels) {
     if (withheld.isEmpty()) {
       return;
     }
-    for (String key : withheld.keySet()) {
-      log.warn(
-          "Cannot apply '{}' of bucket '{}', because it is not a logger's level; set"
-              + " logging.level.NAME to trace, debug, info, warn, error or off",
-          key,
-          imported.bucket);
-    }
+    Map<String, String> before = levels.beforeChange();
     var all = new TreeMap<>(withheld);
     all.putAll(imported.values(environment));
     imported.apply(all, environment.getPropertySources());
+    withheld.forEach(
+        (key, value) -> {
+          if (key.startsWith(LogLevels.PREFIX) && isValid(key, value, environment)) {
+            levels.apply(key, false, before);
+          } else {
+            log.warn(
+                "Cannot apply '{}' of bucket '{}', because it is not a logger's level; set"
+                    + " logging.level.NAME to trace, debug, info, warn, error or off",
+                key,
+                imported.bucket);
+          }
+        });
     withheld.clear();
+  }
+
+  private static boolean isValid(String key, Object value, ConfigurableEnvironment environment) {
+    var alone =
+        ConfigurationPropertySources.from(new MapPropertySource("level", Map.of(key, value)));
+    return bindsLevels(new Binder(alone, new PropertySourcesPlaceholdersResolver(environment)));
   }
 
   private static boolean bindsLevels(Binder binder) {

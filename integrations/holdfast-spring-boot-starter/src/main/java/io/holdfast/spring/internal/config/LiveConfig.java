@@ -93,8 +93,9 @@ public final class LiveConfig
       return;
     }
     var environment = context.getEnvironment();
+    var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
-      imported.invalidLevels.restore(imported, environment);
+      imported.invalidLevels.restore(imported, environment, levels);
       if (!imported.isApplied(environment)) {
         if (embedded) {
           create(imported.bucket);
@@ -105,7 +106,6 @@ public final class LiveConfig
       }
     }
     var check = new SettingsCheck(context);
-    var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
       var gate = new CheckedImport(imported, view, check, levels, context, settings.localCopyDir());

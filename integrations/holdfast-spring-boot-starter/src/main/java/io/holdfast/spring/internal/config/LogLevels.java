@@ -28,7 +28,7 @@ import org.springframework.context.ApplicationContext;
  */
 final class LogLevels {
   private static final Log log = Log.of(LogLevels.class);
-  private static final String PREFIX = "logging.level.";
+  static final String PREFIX = "logging.level.";
   private static final String EXTENSIONS = ".xml .properties .yaml .yml .json";
   private static final String SOURCES =
       "logging.config logback.configurationFile log4j2.configurationFile log4j.configurationFile debug trace";

@@ -55,7 +55,7 @@ final class BenchOptions {
       description =
           "Connections that the callers share, 1 to 256 (default: 8; one per caller for"
               + " contended-lock, election and fan-out; both 1 and 100 for queue; 4 for"
-              + " overload and random).")
+              + " overload and random, but 1 for random-watch).")
   private @Nullable Integer connections;
 
   @Option(

@@ -650,9 +650,15 @@ class LiveSettingsTest {
   @Test
   void shouldApplyALevelWhosePlaceholderIsDefinedAfterTheImport() throws Exception {
     Logger logger = Logger.getLogger("shop.late");
-    writer.edit().put("logging.level.shop.late", "${verbosity}").commit();
-    try (var context = start(DefiningVerbosity.class)) {
-      assertEquals("debug", context.getEnvironment().getProperty("logging.level.shop.late"));
+    Logger own = Logger.getLogger("shop.own");
+    writer
+        .edit()
+        .put("logging.level.both", "${verbosity}")
+        .put("logging.level.shop.own", "error")
+        .commit();
+    try (var context = start(DefiningVerbosity.class, "logging.group.both=shop.late,shop.own")) {
+      assertEquals("debug", context.getEnvironment().getProperty("logging.level.both"));
+      assertEquals(Level.SEVERE, own.getLevel());
       assertEquals(Level.FINE, logger.getLevel());
     }
   }

@@ -49,7 +49,7 @@ final class InvalidLevels {
     withheld.forEach(
         (key, value) -> {
           if (key.startsWith(LogLevels.PREFIX) && isValid(key, value, environment)) {
-            levels.apply(key, false, before);
+            levels.apply(key, /* asAtStart= */ true, before);
           } else {
             log.warn(
                 "Cannot apply '{}' of bucket '{}', because it is not a logger's level; set"

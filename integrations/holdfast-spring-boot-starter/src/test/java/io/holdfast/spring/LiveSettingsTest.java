@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -49,8 +48,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.convert.ConversionService;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 
 @Timeout(60)
 @Tag("extended")
@@ -625,7 +622,7 @@ class LiveSettingsTest {
         .put("verbosity", "debug")
         .put("logging.level.shop.valid", "${verbosity}")
         .put("logging.level.shop.typo", "warning")
-        .put("logging.level[shop.bracketed]", "${undefined}")
+        .put("logging.level[shop.bracketed]", "loud")
         .commit();
     try (var log = new CapturedLog();
         var context = start(Mailing.class, "logging.level.shop.typo=error")) {
@@ -636,30 +633,6 @@ class LiveSettingsTest {
 
       writer.edit().put("logging.level.shop.typo", "warn").commit();
       Applications.await("the correction", () -> Level.WARNING.equals(typo.getLevel()));
-    }
-  }
-
-  static class DefiningVerbosity {
-    @Bean
-    static BeanFactoryPostProcessor verbosity(ConfigurableEnvironment environment) {
-      var source = new MapPropertySource("late", Map.of("verbosity", "debug"));
-      return beans -> environment.getPropertySources().addLast(source);
-    }
-  }
-
-  @Test
-  void shouldApplyALevelWhosePlaceholderIsDefinedAfterTheImport() throws Exception {
-    Logger logger = Logger.getLogger("shop.late");
-    Logger own = Logger.getLogger("shop.own");
-    writer
-        .edit()
-        .put("logging.level.both", "${verbosity}")
-        .put("logging.level.shop.own", "error")
-        .commit();
-    try (var context = start(DefiningVerbosity.class, "logging.group.both=shop.late,shop.own")) {
-      assertEquals("debug", context.getEnvironment().getProperty("logging.level.both"));
-      assertEquals(Level.SEVERE, own.getLevel());
-      assertEquals(Level.FINE, logger.getLevel());
     }
   }
 

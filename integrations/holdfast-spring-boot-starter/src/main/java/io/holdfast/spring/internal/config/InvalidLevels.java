@@ -3,10 +3,10 @@ package io.holdfast.spring.internal.config;
 import io.holdfast.kv.internal.logging.Log;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -19,6 +19,9 @@ import org.springframework.core.env.MapPropertySource;
 final class InvalidLevels {
   private static final Log log = Log.of(LogLevels.class);
 
+  /** A placeholder or an encrypted value can become valid before Spring Boot reads it. */
+  private static final Pattern EXPRESSION = Pattern.compile("[{(:]");
+
   private final Map<String, Object> withheld = new TreeMap<>();
 
   /** Call after all buckets are applied, because a level can refer to another bucket's key. */
@@ -30,41 +33,31 @@ final class InvalidLevels {
     imported
         .values(environment)
         .forEach(
-            (key, value) -> (isValid(key, value, environment) ? valid : withheld).put(key, value));
+            (key, value) -> {
+              var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
+              var binder = new Binder(ConfigurationPropertySources.from(alone));
+              boolean expression = EXPRESSION.matcher(value.toString()).find();
+              (expression || bindsLevels(binder) ? valid : withheld).put(key, value);
+            });
     imported.apply(valid, environment.getPropertySources());
   }
 
-  /**
-   * Restores the withheld levels, so that they do not count as a change. Applies those whose
-   * placeholder has been defined since, and warns of the others.
-   */
-  void restore(BucketImport imported, ConfigurableEnvironment environment, LogLevels levels) {
+  /** Warns of the withheld levels, and restores them so that they do not count as a change. */
+  void restore(BucketImport imported, ConfigurableEnvironment environment) {
     if (withheld.isEmpty()) {
       return;
     }
-    Map<String, String> before = levels.beforeChange();
+    for (String key : withheld.keySet()) {
+      log.warn(
+          "Cannot apply '{}' of bucket '{}', because it is not a logger's level; set"
+              + " logging.level.NAME to trace, debug, info, warn, error or off",
+          key,
+          imported.bucket);
+    }
     var all = new TreeMap<>(withheld);
     all.putAll(imported.values(environment));
     imported.apply(all, environment.getPropertySources());
-    withheld.forEach(
-        (key, value) -> {
-          if (key.startsWith(LogLevels.PREFIX) && isValid(key, value, environment)) {
-            levels.apply(key, /* asAtStart= */ true, before);
-          } else {
-            log.warn(
-                "Cannot apply '{}' of bucket '{}', because it is not a logger's level; set"
-                    + " logging.level.NAME to trace, debug, info, warn, error or off",
-                key,
-                imported.bucket);
-          }
-        });
     withheld.clear();
-  }
-
-  private static boolean isValid(String key, Object value, ConfigurableEnvironment environment) {
-    var alone =
-        ConfigurationPropertySources.from(new MapPropertySource("level", Map.of(key, value)));
-    return bindsLevels(new Binder(alone, new PropertySourcesPlaceholdersResolver(environment)));
   }
 
   private static boolean bindsLevels(Binder binder) {

@@ -93,9 +93,8 @@ public final class LiveConfig
       return;
     }
     var environment = context.getEnvironment();
-    var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
-      imported.invalidLevels.restore(imported, environment, levels);
+      imported.invalidLevels.restore(imported, environment);
       if (!imported.isApplied(environment)) {
         if (embedded) {
           create(imported.bucket);
@@ -106,6 +105,7 @@ public final class LiveConfig
       }
     }
     var check = new SettingsCheck(context);
+    var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
       var gate = new CheckedImport(imported, view, check, levels, context, settings.localCopyDir());

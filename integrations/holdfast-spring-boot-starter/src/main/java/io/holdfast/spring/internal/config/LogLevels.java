@@ -28,7 +28,7 @@ import org.springframework.context.ApplicationContext;
  */
 final class LogLevels {
   private static final Log log = Log.of(LogLevels.class);
-  static final String PREFIX = "logging.level.";
+  private static final String PREFIX = "logging.level.";
   private static final String EXTENSIONS = ".xml .properties .yaml .yml .json";
   private static final String SOURCES =
       "logging.config logback.configurationFile log4j2.configurationFile log4j.configurationFile debug trace";
@@ -72,11 +72,9 @@ final class LogLevels {
   /**
    * Applies a changed key, if it is a log level. Returns false if a level had to be guessed.
    *
-   * @param asAtStart whether all properties decide the levels, as they must for a deleted key;
-   *     otherwise a group's key overrides its members' own
    * @param before the {@link #properties} before the change
    */
-  boolean apply(String key, boolean asAtStart, Map<String, String> before) {
+  boolean apply(String key, boolean deleted, Map<String, String> before) {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfUnique();
     if (system == null || !key.startsWith(PREFIX)) {
       return true;
@@ -93,7 +91,7 @@ final class LogLevels {
       Map<String, String> after = properties();
       for (String logger : loggers(name)) {
         var own = original.getOrDefault(logger, Optional.empty());
-        LogLevel next = asAtStart || level == null ? parseOrNull(after.get(logger)) : level;
+        LogLevel next = deleted || level == null ? parseOrNull(after.get(logger)) : level;
         guessed |= next == null && overwritten.contains(logger);
         LogLevel otherwise = own.orElse(logger.equals(ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
         system.setLogLevel(logger, next == null ? otherwise : next);

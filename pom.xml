@@ -117,8 +117,8 @@
     <jcstress.skip>true</jcstress.skip>
     <!-- Before each test, jcstress sizes its batches by running about 20 times strideCount * strideSize samples. -->
     <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 2 -time 200 -sc false -pth false -strideCount 4 -strideSize 32</jcstress.options>
-    <!-- The default tier: store primitives, the mutex, and a pair that checks the harness itself. -->
-    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|MutexExclusion|AtomicIncrement|BrokenIncrement)</jcstress.default>
+    <!-- The default tier: both primitives, leases, mutexes, elections, config watches, and a pair that checks the gate itself. -->
+    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|RenewAgainstRevoke|MutexExclusion|ElectionTwoCampaigns|ConfigCommitAgainstRead|AtomicIncrement|BrokenIncrement)</jcstress.default>
     <jcstress.tests>${jcstress.default}</jcstress.tests>
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
@@ -786,7 +786,7 @@
       </properties>
     </profile>
 
-    <!-- The long run: every tier, with full seed counts and the optimising compiler. -->
+    <!-- The long run, of which .ci/deep selects what is deeper than in .ci/run: every tier, with full seed counts and the optimising compiler. -->
     <profile>
       <id>soak</id>
       <properties>

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -35,6 +36,9 @@ final class JcstressGate {
   /** The last of these lines counts everything. */
   private static final Pattern PROGRESS =
       Pattern.compile("\\(Results: (\\d+) planned; (\\d+) passed, (\\d+) failed");
+
+  /** What JcstressRun prints for each result. */
+  private static final Pattern SAMPLES = Pattern.compile("SAMPLES (\\S+) (\\d+)");
 
   /** What jcstress says of tests that it leaves out. */
   private static final String TOO_MANY_ACTORS = "No scheduling is possible";
@@ -77,25 +81,45 @@ final class JcstressGate {
     }
     TreeSet<String> unbroken = new TreeSet<>(twins);
     unbroken.removeIf(run::sawForbidden);
+    TreeMap<String, Long> samples = new TreeMap<>();
+    run.addSamplesTo(samples);
     // A busy machine samples fewer interleavings, so each further run is twice as long.
     for (int again = 1;
         !unbroken.isEmpty() && complaints.isEmpty() && again <= MORE_RUNS;
         again++) {
-      System.out.printf("jcstress: %s shall fail and did not yet; once more%n", unbroken);
+      System.out.printf("jcstress: repeating %s, which must reach a forbidden state%n", unbroken);
       List<String> lines = unbroken.stream().map(selected::get).toList();
       String longer = args[3].replaceFirst("-iters \\d+", "-iters " + (5 << again));
       Run more = run(classes, directory.resolve("again-" + again), lines, longer, args[4]);
       complaints.addAll(more.complaints());
       unbroken.removeIf(more::sawForbidden);
+      more.addSamplesTo(samples);
     }
     unbroken.forEach(
         test -> complaints.add(test + " is a broken twin, yet no forbidden state was seen"));
     long seconds = (System.nanoTime() - began) / 1_000_000_000;
 
+    for (String test : selected.keySet()) {
+      String result = failures.containsKey(test) ? "FAILED" : "passed";
+      if (twins.contains(test)) {
+        result =
+            unbroken.contains(test)
+                ? "MISSED its deliberate defect"
+                : "found its deliberate defect";
+      } else if (!samples.containsKey(test)) {
+        result = "NOT RUN";
+      }
+      System.out.printf(
+          Locale.ROOT,
+          "jcstress: %,12d samples  %s %s%n",
+          samples.getOrDefault(test, 0L),
+          test.replaceFirst("^([a-z]+[.])+", ""),
+          result);
+    }
     if (complaints.isEmpty()) {
       System.out.printf(
-          "jcstress: %d tests of %s passed, %d broken twins failed as they must, in %d s%n",
-          passed, base.getFileName(), twins.size(), seconds);
+          "jcstress: %d tests passed and %d found a deliberate defect, in %d s%n",
+          passed, twins.size(), seconds);
       return;
     }
     System.err.println(run.results());
@@ -148,6 +172,12 @@ final class JcstressGate {
     /** Whether {@code test} reached a state that it forbids. */
     boolean sawForbidden(String test) {
       return failures.getOrDefault(test, "").startsWith("Observed forbidden state");
+    }
+
+    void addSamplesTo(TreeMap<String, Long> samples) {
+      for (Matcher line = SAMPLES.matcher(text); line.find(); ) {
+        samples.merge(line.group(1), Long.parseLong(line.group(2)), Long::sum);
+      }
     }
 
     String results() {

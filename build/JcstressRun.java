@@ -1,6 +1,8 @@
+import java.io.IOException;
 import java.util.List;
 import org.openjdk.jcstress.JCStress;
 import org.openjdk.jcstress.Options;
+import org.openjdk.jcstress.infra.collectors.DiskReadCollector;
 import org.openjdk.jcstress.vm.VMSupport;
 
 /**
@@ -15,7 +17,27 @@ final class JcstressRun {
     if (!options.parse()) {
       System.exit(1);
     }
-    new JCStress(options).run();
+    try {
+      new JCStress(options).run();
+    } catch (AssertionError failedTests) {
+      printSamples(options.getResultFile());
+      throw failedTests;
+    }
+    printSamples(options.getResultFile());
+  }
+
+  /** For JcstressGate, because jcstress prints the counts of failed tests only. */
+  private static void printSamples(String resultFile) throws IOException, ClassNotFoundException {
+    var results =
+        new DiskReadCollector(
+            resultFile,
+            result ->
+                System.out.println("SAMPLES " + result.getName() + " " + result.getTotalCount()));
+    try {
+      results.dump();
+    } finally {
+      results.close();
+    }
   }
 
   private static final class OneConfiguration extends Options {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Plays episodes of faults on one cluster for a given time, and reports each with its seed. */
 final class FaultMix {
@@ -20,6 +21,9 @@ final class FaultMix {
 
   /** Ends the mix if faults repeatedly cannot be injected. */
   private static final int MOST_SHORT = 6;
+
+  /** How often a required kind is drawn before it counts as impossible to inject. */
+  private static final int MAX_DRAWS = 3;
 
   /**
    * The maximum number of fault rounds in an episode. A jnats watch takes 15 s to notice that its
@@ -31,6 +35,7 @@ final class FaultMix {
   private final long seed;
   private final Duration time;
   private final List<Fault> kinds;
+  private final List<Fault> required;
   private final Consumer<String> out;
   private final Random order;
 
@@ -39,18 +44,27 @@ final class FaultMix {
 
   private final List<Fault> bag = new ArrayList<>();
   private final Map<Fault, Integer> fired = new EnumMap<>(Fault.class);
+  private final Map<Fault, Integer> draws = new EnumMap<>(Fault.class);
   private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
   private final List<String> violations = new ArrayList<>();
-  private int voids;
+  private final List<String> voids = new ArrayList<>();
   private int episodes;
   private long longestOutage;
   private long end;
 
-  FaultMix(Path directory, long seed, Duration time, List<Fault> kinds, Consumer<String> out) {
+  /** With {@code everyKind}, the mix outlasts {@code time} until it has injected each kind. */
+  FaultMix(
+      Path directory,
+      long seed,
+      Duration time,
+      List<Fault> kinds,
+      boolean everyKind,
+      Consumer<String> out) {
     this.directory = directory;
     this.seed = seed;
     this.time = time;
     this.kinds = kinds;
+    this.required = everyKind ? kinds : List.of();
     this.out = out;
     this.order = new Random(seed);
     this.details = new Random(~seed);
@@ -75,13 +89,28 @@ final class FaultMix {
       }
     }
     note(episodes, EventLoopAgent.findings(directory));
+    note(episodes, missing().distinct().map(this::describeMissing).toList());
     out.accept(summary());
     return violations;
   }
 
   private boolean goesOn() {
     return System.nanoTime() - end < 0
+        || !pending().isEmpty()
         || (faults() < LEAST && episodes < MOST_SHORT && violations.isEmpty());
+  }
+
+  private Stream<Fault> missing() {
+    return required.stream().filter(kind -> !fired.containsKey(kind));
+  }
+
+  private List<Fault> pending() {
+    return missing().filter(kind -> draws.getOrDefault(kind, 0) < MAX_DRAWS).toList();
+  }
+
+  private String describeMissing(Fault kind) {
+    var reasons = voids.stream().filter(each -> each.startsWith(kind + ":")).distinct().toList();
+    return kind + " was never injected" + (reasons.isEmpty() ? "" : ": " + reasons);
   }
 
   /**
@@ -89,10 +118,12 @@ final class FaultMix {
    */
   private Fault next() {
     if (bag.isEmpty()) {
-      bag.addAll(kinds);
+      bag.addAll(pending().isEmpty() ? kinds : pending());
       Collections.shuffle(bag, order);
     }
-    return bag.remove(bag.size() - 1);
+    Fault kind = bag.remove(bag.size() - 1);
+    draws.merge(kind, 1, Integer::sum);
+    return kind;
   }
 
   private void play(FaultCluster cluster) throws InterruptedException {
@@ -158,7 +189,7 @@ final class FaultMix {
   private void note(InjectedFaults faults) {
     faults.kinds().forEach(fault -> fired.merge(fault, 1, Integer::sum));
     faults.voids().forEach(each -> out.accept("  void: " + each));
-    voids += faults.voids().size();
+    voids.addAll(faults.voids());
   }
 
   private void tell(int number, List<List<Fault>> injected, Episode episode, int violated) {
@@ -192,7 +223,7 @@ final class FaultMix {
             episodes,
             faults(),
             fired,
-            voids,
+            voids.size(),
             calls,
             outcomes,
             100.0 * outcomes.getOrDefault(Outcome.UNKNOWN, 0L) / Math.max(1, calls),

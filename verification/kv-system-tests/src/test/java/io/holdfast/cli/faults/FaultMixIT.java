@@ -3,6 +3,7 @@ package io.holdfast.cli.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the guarantees on server processes under random faults, for {@code
- * -Dholdfast.faults.seconds}.
+ * -Dholdfast.faults.seconds}. The long run continues until it has injected every kind of fault.
  *
  * <p>Eight clients read, write and watch keys on three nodes, while the test injects each {@link
  * Fault}. It then checks that each key's history is linearizable, no acknowledged write is lost,
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G34")
 @Tag("extended")
 class FaultMixIT {
+  private static final boolean SOAK = Boolean.getBoolean("holdfast.soak");
   private static final List<Fault> SHORT =
       List.of(
           Fault.KILL_LEADER,
@@ -57,13 +59,12 @@ class FaultMixIT {
 
   @Test
   void shouldViolateNoGuaranteeUnderMixedFaults() throws Exception {
-    play(directory, SHORT, 0);
+    play(directory, SOAK ? List.of(Fault.values()) : SHORT, 0);
   }
 
   static void play(Path directory, List<Fault> ofShortRun, int distanceMillis) throws Exception {
-    boolean soak = Boolean.getBoolean("holdfast.soak");
-    int seconds = Integer.getInteger("holdfast.faults.seconds", soak ? 120 : 20);
-    long seed = Long.getLong("holdfast.faults.seed", System.nanoTime());
+    int seconds = Integer.getInteger("holdfast.faults.seconds", SOAK ? 120 : 20);
+    long seed = Long.getLong("holdfast.faults.seed", Seeds.first());
     String only = System.getProperty("holdfast.faults.only", "");
     List<Fault> kinds = new ArrayList<>(seconds <= 120 ? ofShortRun : List.of(Fault.values()));
     if (seconds >= 120) {
@@ -83,13 +84,14 @@ class FaultMixIT {
             seed,
             Duration.ofSeconds(seconds),
             kinds,
+            SOAK,
             line -> {
               System.out.println(line);
               append(copy.isEmpty() ? report : Path.of(copy), line);
             });
 
-    List<String> violations =
-        interruptedAfter(Duration.ofSeconds(seconds).plus(SPARE), () -> mix.play(distanceMillis));
+    Duration timeout = SPARE.plusSeconds(seconds).plusMinutes(SOAK ? kinds.size() : 0);
+    List<String> violations = interruptedAfter(timeout, () -> mix.play(distanceMillis));
 
     assertEquals(List.of(), violations);
     assertTrue(mix.faults() >= 2, "only " + mix.faults() + " faults: nothing was shown");

@@ -10,8 +10,10 @@ import java.time.Duration;
 
 /** Faults of whole nodes: stops, pauses and shifted clocks. Stateless. */
 final class ProcessFaults {
+  private static final String ARCHITECTURE =
+      System.getProperty("os.arch").replace("amd64", "x86_64");
   private static final Path FAKE_CLOCK =
-      Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
+      Path.of("/usr/lib/" + ARCHITECTURE + "-linux-gnu/faketime/libfaketimeMT.so.1");
   private static final Duration STOP = Duration.ofSeconds(15);
 
   private ProcessFaults() {}
@@ -45,7 +47,7 @@ final class ProcessFaults {
   static Injected clock(FaultCluster cluster, int node, boolean ahead)
       throws IOException, InterruptedException, VoidException {
     if (!Files.exists(FAKE_CLOCK)) {
-      throw new VoidException("no " + FAKE_CLOCK);
+      throw new VoidException("no " + FAKE_CLOCK + "; install libfaketime");
     }
     cluster.node(node).kill();
     cluster.start(

@@ -3,13 +3,13 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,11 +29,7 @@ class FollowingSimulationTest {
 
   @Test
   void shouldApplyTransactionsAtomicallyAndInOrderUnderRandomFaults() {
-    Long single = Long.getLong("holdfast.seed");
-    long last = single == null ? SCHEDULES : single;
-    LongStream.rangeClosed(single == null ? 1 : single, last)
-        .parallel()
-        .forEach(FollowingSimulationTest::run);
+    Seeds.range(SCHEDULES).parallel().forEach(FollowingSimulationTest::run);
   }
 
   private static void run(long seed) {

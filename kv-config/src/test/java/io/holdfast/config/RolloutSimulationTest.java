@@ -3,6 +3,7 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,14 +27,8 @@ class RolloutSimulationTest {
 
   @Test
   void shouldApplyStagedChangesAtomicallyAndOnlyToTargetedInstances() {
-    Long single = Long.getLong("holdfast.seed");
-    long last = single == null ? SCHEDULES : single;
-    long tried =
-        LongStream.rangeClosed(single == null ? 1 : single, last)
-            .parallel()
-            .mapToInt(RolloutSimulationTest::run)
-            .sum();
-    assertTrue(tried > 0 || single != null, "no canary ever saw what was dropped later");
+    long tried = Seeds.range(SCHEDULES).parallel().mapToInt(RolloutSimulationTest::run).sum();
+    assertTrue(tried > 0 || Seeds.isReplay(), "no canary ever saw what was dropped later");
   }
 
   /** How many changes the canary saw and then lost, since they were dropped. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -170,7 +171,7 @@ class OverloadTest {
   @ParameterizedTest
   @EnumSource
   void shouldCompleteAllCallsAndFreeTheLockAfterAnOverloadWithFaults(Recipe recipe) {
-    for (int seed = 1; seed <= (Boolean.getBoolean("holdfast.soak") ? 100 : 2); seed++) {
+    for (long seed : Seeds.range(Boolean.getBoolean("holdfast.soak") ? 100 : 2).toArray()) {
       var faulty = SimulatedWorld.of(seed);
       var time = faulty.time();
       var choice = new SplittableRandom(seed);

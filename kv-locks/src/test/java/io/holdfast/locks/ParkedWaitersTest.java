@@ -4,6 +4,7 @@ import static io.holdfast.locks.LockWorld.LONG;
 import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class ParkedWaitersTest {
   @ParameterizedTest
   @EnumSource
   void shouldGrantToEveryWaiterWithALongTimeoutUnderFaults(Recipe recipe) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.range(SEEDS).toArray()) {
       var world = SimulatedWorld.of(seed);
       var random = new SplittableRandom(seed);
       world.faults(FaultPlan.HARSH);

@@ -13,6 +13,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.testkit.internal.Seeds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ class WaitingCallersTest {
   }
 
   private static void forEachSeed(Kind kind, int seeds, Consumer<Run> play) {
-    for (int seed = 1; seed <= seeds; seed++) {
+    for (int seed = Seeds.OFFSET + 1; seed <= Seeds.OFFSET + seeds; seed++) {
       try {
         play.accept(new Run(kind, seed));
       } catch (AssertionError e) {

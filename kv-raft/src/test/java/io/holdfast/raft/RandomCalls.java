@@ -12,6 +12,7 @@ import io.holdfast.testkit.history.Op;
 import io.holdfast.testkit.history.Op.Kind;
 import io.holdfast.testkit.history.Op.Outcome;
 import io.holdfast.testkit.history.Revisions;
+import io.holdfast.testkit.internal.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class RandomCalls implements AutoCloseable {
   private record Caller(Bucket bucket, Semaphore room, List<CompletableFuture<Op>> calls) {}
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-  private final Random random = new Random();
+  private final Random random = new Random(Seeds.first());
   private final List<Caller> callers = new ArrayList<>();
   private int sent;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,14 +43,12 @@ class FleetSimulationTest {
 
   private static void check(Function<SimulatedWorld, FleetSimulation.Report> play)
       throws IOException {
-    Long single = Long.getLong("holdfast.seed");
-    long first = single == null ? 1 : single;
-    long last = single == null ? Integer.getInteger("holdfast.schedules", SCHEDULES) : single;
+    int count = Integer.getInteger("holdfast.schedules", SCHEDULES);
     var done = new LongAdder();
     var rerun = new LongAdder();
 
     var failing =
-        LongStream.rangeClosed(first, last)
+        Seeds.range(count)
             .parallel()
             .filter(
                 seed -> {
@@ -65,7 +63,7 @@ class FleetSimulationTest {
       fail(explain(play, failing.getAsLong()));
     }
     assertTrue(
-        single != null || (done.sum() > 20 * last && rerun.sum() > last / 10),
+        Seeds.isReplay() || (done.sum() > 20L * count && rerun.sum() > count / 10),
         done + " runs, " + rerun + " of them a second time, prove little");
   }
 

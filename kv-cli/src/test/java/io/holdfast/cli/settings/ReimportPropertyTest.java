@@ -8,6 +8,7 @@ import io.holdfast.cli.CommandsOnAServer;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.testkit.internal.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class ReimportPropertyTest {
   @Test
   void shouldBindTheEditedFileOrNameAnInterferingKey() throws Exception {
     try (var config = new CommandsOnAServer("config")) {
-      for (int seed = 0; seed < SEEDS; seed++) {
+      for (int seed = Seeds.OFFSET; seed < Seeds.OFFSET + SEEDS; seed++) {
         random = new SplittableRandom(seed);
         Bucket bucket = config.store().createBucket(BucketConfig.of("seed" + seed));
         importTwice(config, bucket, directory.resolve(seed % 2 == 0 ? "a.yml" : "a.properties"));

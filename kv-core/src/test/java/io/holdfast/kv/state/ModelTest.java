@@ -37,10 +37,9 @@ class ModelTest {
 
   static LongStream seeds() {
     Long one = Long.getLong("holdfast.seed");
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.rangeClosed(
-            1, Long.getLong("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 60 : 20));
+    long offset = Long.getLong("holdfast.seed.offset", 0);
+    long count = Long.getLong("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 60 : 20);
+    return one != null ? LongStream.of(one) : LongStream.rangeClosed(offset + 1, offset + count);
   }
 
   @ParameterizedTest

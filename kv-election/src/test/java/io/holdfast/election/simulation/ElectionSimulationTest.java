@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,12 +46,10 @@ class ElectionSimulationTest {
 
   private static void check(Function<SimulatedWorld, ElectionSimulation.Report> play, int schedules)
       throws IOException {
-    Long single = Long.getLong("holdfast.seed");
-    long first = single == null ? 1 : single;
-    long last = single == null ? Integer.getInteger("holdfast.schedules", schedules) : single;
+    int count = Integer.getInteger("holdfast.schedules", schedules);
 
     var totals =
-        LongStream.rangeClosed(first, last)
+        Seeds.range(count)
             .parallel()
             .mapToObj(seed -> Totals.of(seed, play.apply(SimulatedWorld.of(seed))))
             .reduce(Totals.NONE, Totals::plus);
@@ -59,8 +57,8 @@ class ElectionSimulationTest {
     if (totals.failingSeed() != Long.MAX_VALUE) {
       fail(explain(play, totals.failingSeed()));
     }
-    if (single == null) {
-      assertTrue(totals.terms() > 5 * last && totals.losses() > last / 2, totals::toString);
+    if (!Seeds.isReplay()) {
+      assertTrue(totals.terms() > 5L * count && totals.losses() > count / 2, totals::toString);
     }
   }
 

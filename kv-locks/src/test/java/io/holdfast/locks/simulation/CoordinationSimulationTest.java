@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,14 +109,11 @@ class CoordinationSimulationTest {
   @ParameterizedTest
   @EnumSource
   void shouldKeepEachRecipeCorrectUnderRandomFaults(Recipe recipe) throws IOException {
-    Long single = Long.getLong("holdfast.seed");
-    long first = single == null ? 1 : single;
-    long last =
-        single == null ? Integer.getInteger("holdfast.coordination.schedules", SCHEDULES) : single;
+    int count = Integer.getInteger("holdfast.coordination.schedules", SCHEDULES);
     var turns = new LongAdder();
 
     var failing =
-        LongStream.rangeClosed(first, last)
+        Seeds.range(count)
             .parallel()
             .filter(
                 seed -> {
@@ -128,7 +126,7 @@ class CoordinationSimulationTest {
     if (failing.isPresent()) {
       fail(explain(recipe, failing.getAsLong()));
     }
-    assertTrue(single != null || turns.sum() > 10 * last, turns + " turns prove little");
+    assertTrue(Seeds.isReplay() || turns.sum() > 10L * count, turns + " turns prove little");
   }
 
   @ParameterizedTest

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,13 +31,11 @@ class MutexSimulationTest {
   @ParameterizedTest
   @EnumSource
   void shouldKeepTheMutexCorrectUnderRandomFaults(Backend backend) throws IOException {
-    Long single = Long.getLong("holdfast.seed");
-    long first = single == null ? 1 : single;
     int schedules = backend.plain() ? PLAIN_SCHEDULES : SCHEDULES;
-    long last = single == null ? Integer.getInteger("holdfast.schedules", schedules) : single;
+    int count = Integer.getInteger("holdfast.schedules", schedules);
 
     var totals =
-        LongStream.rangeClosed(first, last)
+        Seeds.range(count)
             .parallel()
             .mapToObj(seed -> Totals.of(seed, run(SimulatedWorld.of(seed), backend)))
             .reduce(Totals.NONE, Totals::plus);
@@ -45,8 +43,8 @@ class MutexSimulationTest {
     if (totals.failingSeed() != Long.MAX_VALUE) {
       fail(explain(totals.failingSeed(), backend));
     }
-    if (single == null) {
-      totals.assertWorthwhile(last);
+    if (!Seeds.isReplay()) {
+      totals.assertWorthwhile(count);
     }
   }
 

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,14 +26,11 @@ class SharedSimulationTest {
   @ParameterizedTest
   @EnumSource
   void shouldKeepSharedLocksCorrectUnderRandomFaults(Discipline discipline) throws IOException {
-    Long single = Long.getLong("holdfast.seed");
-    long first = single == null ? 1 : single;
-    long last =
-        single == null ? Integer.getInteger("holdfast.shared.schedules", SCHEDULES) : single;
+    int count = Integer.getInteger("holdfast.shared.schedules", SCHEDULES);
     var grants = new LongAdder();
 
     var failing =
-        LongStream.rangeClosed(first, last)
+        Seeds.range(count)
             .parallel()
             .filter(
                 seed -> {
@@ -47,7 +44,7 @@ class SharedSimulationTest {
     if (failing.isPresent()) {
       fail(explain(discipline, failing.getAsLong()));
     }
-    assertTrue(single != null || grants.sum() > 10 * last, grants + " grants prove little");
+    assertTrue(Seeds.isReplay() || grants.sum() > 10L * count, grants + " grants prove little");
   }
 
   @ParameterizedTest

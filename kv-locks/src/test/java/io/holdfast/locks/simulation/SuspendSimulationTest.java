@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -108,7 +109,7 @@ class SuspendSimulationTest {
   }
 
   private static void atEachStep(Backend backend, Kind kind, Consumer<Run> check) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = Seeds.OFFSET + 1; seed <= Seeds.OFFSET + SEEDS; seed++) {
       for (boolean contended : List.of(false, true)) {
         for (int steps = 0; ; steps++) {
           var run = new Run(seed, backend, kind, contended);

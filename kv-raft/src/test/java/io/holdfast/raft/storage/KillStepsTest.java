@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.storage.SimulatedDisk.PowerCutException;
 import io.holdfast.raft.storage.VoteFile.Vote;
+import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Random;
@@ -73,7 +74,7 @@ class KillStepsTest {
       killed.restart();
       check(killed.copy(), old, after, met);
       checkStartsBrokenOff(killed, old, after);
-      for (int seed = 0; seed < POWER_SEEDS; seed++) {
+      for (int seed = Seeds.OFFSET; seed < Seeds.OFFSET + POWER_SEEDS; seed++) {
         var dark = base.copy();
         breakOff(dark, change, steps);
         dark.powerCut(new Random(seed));

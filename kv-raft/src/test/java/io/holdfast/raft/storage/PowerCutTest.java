@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.raft.storage.SimulatedDisk.Defect;
+import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class PowerCutTest {
   @EnumSource(Fsync.class)
   void shouldKeepAllAcknowledgedWritesAndNoPartialOnes(Fsync fsync) {
     Long one = Long.getLong("holdfast.powercut.seed");
-    for (long seed = one == null ? 1 : one; seed <= (one == null ? SEEDS : one); seed++) {
+    for (long seed : one == null ? Seeds.range(SEEDS).toArray() : new long[] {one}) {
       try {
         new PowerCutRun(root, seed, fsync, Defect.NONE).run();
       } catch (RuntimeException | AssertionError e) {

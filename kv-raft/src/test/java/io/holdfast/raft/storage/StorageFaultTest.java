@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.raft.storage.SimulatedDisk.Call;
+import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +29,7 @@ class StorageFaultTest {
   @EnumSource(Call.class)
   void shouldStopTheFailedComponentAndLoseNoAcknowledgedWrite(Call kind) {
     int met = 0;
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = Seeds.OFFSET + 1; seed <= Seeds.OFFSET + SEEDS; seed++) {
       for (int n = 1; n <= CALLS; n++) {
         try {
           met += new StorageFaultRun(root, seed).run(kind, n) ? 1 : 0;

@@ -29,6 +29,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FailingScheduler;
 import io.holdfast.testkit.simulation.FailingScheduler.SimulatedError;
@@ -57,7 +58,7 @@ import org.junit.jupiter.api.Test;
 class ClientErrorSimulationTest {
   private static final int SEEDS =
       Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 30 : 10);
-  private static final long FIRST_SEED = Long.getLong("holdfast.seed", 0);
+  private static final long FIRST_SEED = Long.getLong("holdfast.seed", Seeds.OFFSET);
   private static final Duration LONGEST_SHORTAGE = Duration.ofSeconds(15);
 
   /** Covers the longest remedy, which is to wait for a reply that an error has swallowed. */

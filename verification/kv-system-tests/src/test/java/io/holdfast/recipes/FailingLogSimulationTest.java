@@ -22,6 +22,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.support.FaultyLog;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -106,7 +107,7 @@ class FailingLogSimulationTest {
   }
 
   private static void simulate(boolean printable, Consumer<World> scenario) {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed = Seeds.OFFSET; seed < Seeds.OFFSET + SEEDS; seed++) {
       if (printable) {
         failEachLine(seed, scenario);
       } else {

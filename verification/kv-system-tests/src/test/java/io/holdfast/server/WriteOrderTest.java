@@ -23,6 +23,7 @@ import io.holdfast.raft.storage.ForwardingDisk;
 import io.holdfast.raft.write.BatchLimits;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
+import io.holdfast.testkit.internal.Seeds;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -64,7 +65,7 @@ class WriteOrderTest {
 
   static LongStream seeds() {
     int count = Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 1);
-    return LongStream.rangeClosed(1, count);
+    return Seeds.range(count);
   }
 
   @AfterEach

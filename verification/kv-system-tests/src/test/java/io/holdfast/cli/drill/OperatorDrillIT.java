@@ -9,6 +9,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("G46")
 class OperatorDrillIT {
   private static final int PROCEDURES = Integer.getInteger("holdfast.drill.procedures", 100);
-  private static final long SEED = Long.getLong("holdfast.drill.seed", new Random().nextInt());
+  private static final long SEED = Long.getLong("holdfast.drill.seed", Seeds.first());
 
   /** Few, because a restore erases the differences between the nodes' command lines. */
   private static final int PER_CLUSTER = 7;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ class LockTortureIT {
   private static final List<Fault> OF_NODES = List.of(Fault.KILL_LEADER, Fault.PAUSE_LEADER);
 
   private final int seconds = Integer.getInteger("holdfast.torture.seconds", 60);
-  private final long seed = Long.getLong("holdfast.torture.seed", System.nanoTime());
+  private final long seed = Long.getLong("holdfast.torture.seed", Seeds.first());
   private final Random random = new Random(seed);
   private final Map<String, Integer> faults = new HashMap<>();
 

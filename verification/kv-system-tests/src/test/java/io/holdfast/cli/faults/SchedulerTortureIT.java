@@ -9,6 +9,7 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.schedule.Run;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ class SchedulerTortureIT {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private final int seconds = Integer.getInteger("holdfast.torture.seconds", 30);
-  private final long seed = Long.getLong("holdfast.torture.seed", System.nanoTime());
+  private final long seed = Long.getLong("holdfast.torture.seed", Seeds.first());
   private final Random random = new Random(seed);
 
   /** The stored runs of each job, by run number. */

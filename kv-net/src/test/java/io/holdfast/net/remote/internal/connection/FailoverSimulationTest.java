@@ -15,6 +15,7 @@ import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +139,7 @@ class FailoverSimulationTest {
   /** Also checks that only one connection remains in the end. */
   private static void simulate(
       RemoteOptions options, Consumer<SimulatedServers> setUp, Consumer<World> scenario) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.range(SEEDS).toArray()) {
       var world = new World(seed, options, setUp);
       scenario.accept(world);
       world.scheduler.advance(Duration.ofSeconds(30));

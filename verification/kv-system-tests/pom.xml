@@ -145,6 +145,7 @@
                 <argument>warm-up</argument>
                 <argument>target/warm-up</argument>
               </arguments>
+              <outputFile>${project.build.directory}/warm-up.txt</outputFile>
               <!-- Some JVMs cannot write an archive; processes then only start more slowly. -->
               <successCodes>0,1</successCodes>
             </configuration>

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -46,18 +47,30 @@ class ClusterIT {
   }
 
   @Test
+  void shouldLoseNoAcknowledgedWriteWhenTheLeaderIsKilled() throws Exception {
+    cluster.awaitReady();
+    int leader = cluster.leader(1);
+    killInTurn(List.of(leader), 1 + leader % 3);
+  }
+
+  @Test
+  @Tag("extended")
   void shouldLoseNoAcknowledgedWriteWhenANodeIsKilled() throws Exception {
     cluster.awaitReady();
+    killInTurn(ClusterProcesses.NODES, 3);
+  }
+
+  /** A watch on the node {@code watched} must be complete until that node is killed. */
+  private void killInTurn(List<Integer> victims, int watched) throws Exception {
     var acknowledged = new TreeMap<String, Long>();
     Connection roaming = cluster.connect(1, 2, 3);
-    Connection third = cluster.connect(3);
+    Connection watcher = cluster.connect(watched);
     KeyValue kv = ClusterProcesses.bucket(roaming, 64);
     var heard = new LinkedBlockingQueue<Long>();
-    third.keyValue("B").watchAll(new Revisions(heard), KeyValueWatchOption.INCLUDE_HISTORY);
-    // Each node in turn, which includes the leader.
-    for (int victim = 1; victim <= 3; victim++) {
+    watcher.keyValue("B").watchAll(new Revisions(heard), KeyValueWatchOption.INCLUDE_HISTORY);
+    for (int victim : victims) {
       put(kv, acknowledged, 20);
-      if (victim == 3) {
+      if (victim == watched) {
         assertOnceAndInOrder(heard, acknowledged);
       }
       cluster.server(victim).kill();
@@ -66,6 +79,9 @@ class ClusterIT {
       cluster.restart(victim);
       cluster.awaitPage(victim, "/readyz", 200);
       check(cluster.connect(victim).keyValue("B"), acknowledged);
+    }
+    if (!victims.contains(watched)) {
+      assertOnceAndInOrder(heard, acknowledged);
     }
   }
 

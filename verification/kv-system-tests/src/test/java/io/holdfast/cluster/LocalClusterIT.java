@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests starting and stopping a trial cluster. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
-@Tag("extended")
+@Tag("soak")
 class LocalClusterIT {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Takes a generated cluster of processes through the tasks of {@code docs/operations/security.md}.
  */
-@Tag("extended")
+@Tag("soak")
 @Timeout(300)
 class SecondYearIT {
   private static final Duration LONG = Duration.ofSeconds(60);

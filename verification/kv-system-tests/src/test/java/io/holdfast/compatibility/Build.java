@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class Build {
   private static final List<String> COMMITS = List.of(property("holdfast.releases").split(" "));
 
-  /** The releases that this run tests, oldest first. They include the first and the latest. */
+  /** The releases that this run tests, oldest first: all of them, or only the latest. */
   static final List<Build> RELEASES =
       Stream.of(property("holdfast.tested").split(" ")).map(Build::new).toList();
 

@@ -43,10 +43,13 @@ class RestoreUpgradeIT {
       throws Exception {
     Build older = release.isFourthReleaseOrLater() ? Build.RELEASES.get(0) : release;
     try (var servers = restore(release, Build.CURRENT)) {
-      var refusal = assertThrows(AssertionError.class, () -> servers.start(older));
-      assertTrue(
-          String.valueOf(refusal.getMessage()).contains("found version 7"), refusal::toString);
-      servers.kill();
+      // Only the full gate builds a release that lacks format 7.
+      if (!older.isFourthReleaseOrLater()) {
+        var refusal = assertThrows(AssertionError.class, () -> servers.start(older));
+        assertTrue(
+            String.valueOf(refusal.getMessage()).contains("found version 7"), refusal::toString);
+        servers.kill();
+      }
 
       servers.start(Build.CURRENT);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the benchmark runs with small counts and leaves nothing behind. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
-@Tag("extended")
+@Tag("soak")
 class BenchIT {
   @TempDir Path directory;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server without a quota ends when its heap is full, so that a supervisor notices. */
-@Tag("extended")
+@Tag("soak")
 class FullHeapIT {
   /** Unlike the other variables, this one overrides the command line. */
   private static final List<String> SMALL_HEAP =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lists a bucket whose keys are larger than the client's heap. */
 @Timeout(120)
-@Tag("extended")
+@Tag("soak")
 class ListingMemoryIT {
   private static final int KEYS = 50_000;
   private static final String PREFIX = "k".repeat(500);
@@ -59,7 +59,6 @@ class ListingMemoryIT {
   }
 
   @Test
-  @Tag("soak")
   void shouldNeedNoMemoryForDeletedKeysInADigestOnNats() throws Exception {
     try (var server = NatsServerProcess.startOrSkip(directory);
         var store = RemoteStore.connect(RemoteOptions.to(server.url()).build())) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.Seeds;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ class AvailabilityIT {
   @MethodSource("faults")
   void shouldPreserveLeasesAndWatchesDuringEachFault(Fault fault) throws Exception {
     try (var bystanders = Bystanders.start(cluster, SOAK ? 3 : 1, Duration.ofMillis(230))) {
-      Fault.Injected injected = fault.inject(cluster, new Random());
+      Fault.Injected injected = fault.inject(cluster, new Random(Seeds.first()));
       try {
         long start = System.nanoTime();
         var written = bystanders.write();
@@ -117,6 +118,7 @@ class AvailabilityIT {
   }
 
   @Test
+  @Tag("soak")
   void shouldFailOverANatsClientsWatchWhenItsNodeIsIsolated() throws Exception {
     int leader = cluster.leader().orElseThrow();
     int follower = 1 + leader % FaultCluster.NODES;

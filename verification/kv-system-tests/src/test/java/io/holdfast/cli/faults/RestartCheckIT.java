@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Breaks links and files at random, and restarts a random node whenever {@code cluster status
  * --check} passes. {@code -Dholdfast.rounds} and {@code -Dholdfast.seed} select the faults.
  */
-@Tag("extended")
+@Tag("soak")
 @Timeout(3600)
 class RestartCheckIT {
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -46,7 +47,7 @@ class RestartCheckIT {
 
   private record Result(int exitCode, String text) {}
 
-  private final long seed = Long.getLong("holdfast.seed", 1);
+  private final long seed = Seeds.first();
   private final Random random = new Random(seed);
   private final Map<Integer, ServerProcess> nodes = new ConcurrentHashMap<>();
   private FaultNet net;

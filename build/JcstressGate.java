@@ -106,8 +106,9 @@ final class JcstressGate {
             unbroken.contains(test)
                 ? "MISSED its deliberate defect"
                 : "found its deliberate defect";
-      } else if (!samples.containsKey(test)) {
-        result = "NOT RUN";
+      } else if (samples.getOrDefault(test, 0L) == 0) {
+        result = "FAILED";
+        complaints.add(test + " took no sample");
       }
       System.out.printf(
           Locale.ROOT,

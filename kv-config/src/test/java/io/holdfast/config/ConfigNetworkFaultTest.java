@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -18,7 +19,7 @@ class ConfigNetworkFaultTest {
   void shouldKeepNotifyingAfterDaysOnABadNetwork() {
     // Reported for another library: notifications stop after a day.
     // https://github.com/alibaba/nacos/issues/13482
-    var world = SimulatedWorld.of(8);
+    var world = SimulatedWorld.of(Seeds.OFFSET + 8L);
     // Without latency, clients would retry forever while virtual time stands still.
     world.faults(FaultPlan.HARSH.withoutLosses());
     var settings = new SettingsWriter(world);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.simulation.FaultScenario.Fault;
+import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +38,7 @@ class ExhaustiveFaultTest {
   @Tag("extended")
   void shouldKeepTheMutexCorrectUnderEveryCombinationOfFaults(Backend backend) {
     long runs = 0;
-    for (long order = 1; order <= ORDERS; order++) {
+    for (long order : Seeds.range(ORDERS).toArray()) {
       int requests =
           FaultScenario.run(SimulatedWorld.of(order), Map.of(), Sabotage.NONE, backend).requests()
               + MORE_REQUESTS;

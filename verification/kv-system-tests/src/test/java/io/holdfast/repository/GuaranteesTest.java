@@ -23,6 +23,7 @@ class GuaranteesTest {
   private static final Pattern CITED = Pattern.compile("\\b(G\\d+)\\b");
   private static final Pattern ANNOTATIONS = Pattern.compile("(?m)(?:^ *@.*\\n)+");
   private static final Pattern SLOW = Pattern.compile("(?m)^( *)@Tag\\(\"(?:extended|soak)\"\\)");
+  private static final Pattern SOAK = Pattern.compile("(?m)^( *)@Tag\\(\"soak\"\\)");
 
   private final Set<String> stated =
       find(STATED, Stream.of(Files.readString(ROOT.resolve("docs/reference/guarantees.md"))));
@@ -37,17 +38,25 @@ class GuaranteesTest {
 
   @Test
   void shouldTestEachGuaranteeInTheDefaultTier() throws IOException {
+    // These two need a damaged or paused cluster, which takes too long.
+    assertEquals(Set.of("G14", "G34"), untestedWithout(SLOW));
+  }
+
+  @Test
+  void shouldTestEachGuaranteeOutsideTheLongRun() throws IOException {
+    assertEquals(Set.of(), untestedWithout(SOAK));
+  }
+
+  private Set<String> untestedWithout(Pattern tier) throws IOException {
     var tagged =
         sources("/src/").stream()
-            .filter(source -> find(SLOW, Stream.of(source)).stream().noneMatch(String::isEmpty))
+            .filter(source -> find(tier, Stream.of(source)).stream().noneMatch(String::isEmpty))
             .flatMap(source -> ANNOTATIONS.matcher(source).results().map(MatchResult::group))
-            .filter(annotations -> !SLOW.matcher(annotations).find());
+            .filter(annotations -> !tier.matcher(annotations).find());
 
     var untested = new TreeSet<>(stated);
     untested.removeAll(find(TAG, tagged));
-
-    // These two need a damaged or paused cluster, which takes too long.
-    assertEquals(Set.of("G14", "G34"), untested);
+    return untested;
   }
 
   @Test

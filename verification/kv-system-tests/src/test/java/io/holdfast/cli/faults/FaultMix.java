@@ -52,7 +52,7 @@ final class FaultMix {
   private long longestOutage;
   private long end;
 
-  /** With {@code everyKind}, the mix outlasts {@code time} until it has injected each kind. */
+  /** With {@code everyKind}, the mix outlasts {@code time} until it has injected each kind or found a violation. */
   FaultMix(
       Path directory,
       long seed,
@@ -89,14 +89,16 @@ final class FaultMix {
       }
     }
     note(episodes, EventLoopAgent.findings(directory));
-    note(episodes, missing().distinct().map(this::describeMissing).toList());
+    if (violations.isEmpty()) {
+      note(episodes, missing().distinct().map(this::describeMissing).toList());
+    }
     out.accept(summary());
     return violations;
   }
 
   private boolean goesOn() {
     return System.nanoTime() - end < 0
-        || !pending().isEmpty()
+        || (!pending().isEmpty() && violations.isEmpty())
         || (faults() < LEAST && episodes < MOST_SHORT && violations.isEmpty());
   }
 
@@ -172,7 +174,11 @@ final class FaultMix {
     Fault first = next();
     faults.add(first);
     for (int more = 1; more < kinds.size() && faults.areAllVoid(); more++) {
+      Fault failed = first;
       first = next();
+      if (first == failed) {
+        TimeUnit.SECONDS.sleep(3); // until an election that prevented it has ended
+      }
       faults.add(first);
     }
     if (first.leavesProcessesAlone() && random.nextInt(4) > 0) {

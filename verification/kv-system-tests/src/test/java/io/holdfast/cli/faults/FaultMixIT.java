@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the guarantees on server processes under random faults, for {@code
- * -Dholdfast.faults.seconds}. The long run continues until it has injected every kind of fault.
+ * Checks the guarantees on server processes under random faults. It runs until it has injected each
+ * of seven kinds, or every kind in the long run, unless {@code -Dholdfast.faults.seconds} is set.
  *
  * <p>Eight clients read, write and watch keys on three nodes, while the test injects each {@link
  * Fault}. It then checks that each key's history is linearizable, no acknowledged write is lost,
@@ -64,6 +64,7 @@ class FaultMixIT {
 
   static void play(Path directory, List<Fault> ofShortRun, int distanceMillis) throws Exception {
     int seconds = Integer.getInteger("holdfast.faults.seconds", SOAK ? 120 : 20);
+    boolean everyKind = Integer.getInteger("holdfast.faults.seconds") == null;
     long seed = Long.getLong("holdfast.faults.seed", Seeds.first());
     String only = System.getProperty("holdfast.faults.only", "");
     List<Fault> kinds = new ArrayList<>(seconds <= 120 ? ofShortRun : List.of(Fault.values()));
@@ -84,13 +85,13 @@ class FaultMixIT {
             seed,
             Duration.ofSeconds(seconds),
             kinds,
-            SOAK,
+            everyKind,
             line -> {
               System.out.println(line);
               append(copy.isEmpty() ? report : Path.of(copy), line);
             });
 
-    Duration timeout = SPARE.plusSeconds(seconds).plusMinutes(SOAK ? kinds.size() : 0);
+    Duration timeout = SPARE.plusSeconds(seconds).plusMinutes(everyKind ? kinds.size() : 0);
     List<String> violations = interruptedAfter(timeout, () -> mix.play(distanceMillis));
 
     assertEquals(List.of(), violations);

@@ -287,7 +287,7 @@ class WaitingCallersTest {
                       check(earlier.element().plus(race).compareTo(began) >= 0, "out of order");
                       earlier.remove(began);
                       check(
-                          !ownTicket || grants <= lastTurn[0] + 1,
+                          !ownTicket || grants - 1 <= lastTurn[0],
                           "a patient caller lost its turn");
                       if (kind == Kind.MUTEX) {
                         checkValue(withValue);

@@ -56,7 +56,7 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
    */
   void ask(Member peer, byte[] request, Duration timeout, PeerAnswer answer);
 
-  /** Returns the locally known commit index. */
+  /** Returns the locally known commit index, or possibly 0 once the group is closing. */
   long committed();
 
   /**

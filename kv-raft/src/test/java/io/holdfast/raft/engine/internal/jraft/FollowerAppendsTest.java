@@ -114,6 +114,13 @@ class FollowerAppendsTest {
   }
 
   @Test
+  void shouldReportNoCommitIndexInsteadOfFailingOnceClosed() {
+    group.close();
+
+    assertEquals(0, group.committed());
+  }
+
+  @Test
   void shouldRefuseAGapAConflictAndAFormerLeader() throws Exception {
     assertFalse(isAcknowledged(send(entries(11, 12))));
     assertFalse(isAcknowledged(send(entries(SNAPSHOT, 12).setPrevLogTerm(TERM - 1))));

@@ -18,6 +18,7 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.support.ClusterProcesses;
 import io.holdfast.testkit.Eventually;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,6 +76,7 @@ class PartitionScaleIT {
                 start("member-" + i, i < 3 ? Duration.ZERO : RESTART_DELAY);
               }
             });
+        System.out.printf("peak: %d threads%n", ManagementFactory.getThreadMXBean().getPeakThreadCount());
         measureIdle();
         measure("join", PARTITIONS / (MEMBERS + 1), () -> start("extra", RESTART_DELAY));
         // The first member is also the planner.
@@ -130,11 +131,9 @@ class PartitionScaleIT {
   }
 
   private void start(String name, Duration restartDelay) throws InterruptedException {
-    // 100 growing pools would not fit into one process.
-    var pool = Executors.newFixedThreadPool(2);
-    var threads = ThreadScheduler.on(name, pool);
+    // A growing pool, as by default. In a fixed one, renewals would wait behind other tasks.
+    var threads = ThreadScheduler.create(name);
     resources.add(threads);
-    resources.add(pool::shutdown);
     var store = RemoteStore.connect(RemoteOptions.to(url).scheduler(threads).build());
     var client = new PartitionClient(store, LocksOptions.on(threads), () -> {});
     var member = new Member(name, store, client, new AtomicInteger());

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link Bucket#compact} on each kind of store. */
 @Timeout(60)
+@Tag("extended")
 class CompactionTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -305,7 +306,6 @@ class CompactionTest {
     }
 
     @Test
-    @Tag("extended")
     void shouldRemoveSeveralPagesOfMarkers() throws Exception {
       create(1).put("kept", "v");
       Bucket local = node.store().bucket("b");
@@ -321,7 +321,6 @@ class CompactionTest {
   }
 
   @Nested
-  @Tag("extended")
   class OnNats extends OverTheNetwork {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {

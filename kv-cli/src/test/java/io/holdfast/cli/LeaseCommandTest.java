@@ -8,8 +8,10 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class LeaseCommandTest {
   @Test
   void shouldListLeasesWithTheirOwnerRemainingTimeAndKeys() throws Exception {

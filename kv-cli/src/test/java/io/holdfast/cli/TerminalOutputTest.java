@@ -11,11 +11,13 @@ import io.holdfast.testkit.internal.ChildJvm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Stored text cannot control the terminal of a person who reads it. */
 @Timeout(60)
+@Tag("extended")
 class TerminalOutputTest {
   private static final String CONTROLS = "\u001b]0;T\u0007\u009b\u202e";
   private static final Pattern CONTROL = Pattern.compile("[\u001b\u0007\u009b\u202e]");

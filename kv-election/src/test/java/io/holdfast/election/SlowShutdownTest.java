@@ -10,9 +10,11 @@ import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client closes while its leader's task ignores the interrupt. */
+@Tag("extended")
 class SlowShutdownTest {
   private static final Duration BOUND = Duration.ofSeconds(30);
   private static final Duration LONG_TTL = Duration.ofMinutes(2);

@@ -13,9 +13,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners may block, also on the handle that calls them: in real time, with real threads. */
+@Tag("extended")
 class BlockingListenerTest {
   private static final Duration LONG = Duration.ofSeconds(10);
 

@@ -10,11 +10,13 @@ import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a group's observer receives when the store returns. */
+@Tag("extended")
 class GroupOutageTest {
   private final SimulatedWorld world = SimulatedWorld.of(5);
   private final List<String> events = new ArrayList<>();

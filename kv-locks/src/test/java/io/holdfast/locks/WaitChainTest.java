@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -77,6 +78,7 @@ class WaitChainTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldDetectADeadlockBetweenTwoHolders() throws Exception {
     // Reported for another library: deadlocks cannot be diagnosed.
     // https://github.com/redisson/redisson/issues/4460

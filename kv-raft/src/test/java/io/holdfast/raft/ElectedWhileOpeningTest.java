@@ -10,10 +10,12 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sole voter can elect itself before the call that opens its group returns. */
+@Tag("extended")
 class ElectedWhileOpeningTest {
   private final AtomicInteger batches = new AtomicInteger();
   private final CompletableFuture<Integer> batchesWhenElected = new CompletableFuture<>();

@@ -14,12 +14,14 @@ import io.holdfast.testkit.OwnAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a cluster whose disk fails while it joins its group. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class StopWhileJoiningTest {
   private final StorageFaultException hung = new StorageFaultException("the disk hangs");
 

@@ -10,6 +10,7 @@ import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the ShedLock provider contract with two processes that share a store. */
@@ -188,6 +189,7 @@ class HoldfastLockProviderTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldHonorTheMinimumLockDurationAfterTheProviderCloses() {
     begun(alice, HOUR, MINUTE);
     alice.provider.close();

@@ -12,10 +12,12 @@ import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("extended")
 class RestartStatusTest {
   @Test
   void shouldShowTheKeysThatNeedARestartWithoutCountingThemAsRejected() throws Exception {

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Durable consumers, sealing, wildcard purges and imports on one server. */
 @Timeout(60)
+@Tag("extended")
 class BucketAsStreamTest {
   private static final String[] PURGE = {"KV-Operation: PURGE", "Nats-Rollup: sub"};
   private final ServerFixture served = ServerFixture.start();

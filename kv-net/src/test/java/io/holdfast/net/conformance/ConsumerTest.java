@@ -214,6 +214,7 @@ class ConsumerTest {
   @Test
   @Tag("W62")
   @Tag("W124")
+  @Tag("extended")
   void shouldListConsumersPageByPage() throws Exception {
     for (int i = 0; i < 300; i++) {
       // Nobody subscribes, so with the default threshold the first ones would expire after 5 s.

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code STREAM.MSG.GET} and {@code STREAM.MSG.DELETE}. */
 @Timeout(60)
+@Tag("extended")
 class MessageApiTest {
   private static final String GET = "$JS.API.STREAM.MSG.GET.KV_B";
   private static final String DELETE = "$JS.API.STREAM.MSG.DELETE.KV_B";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests consumers across a restart or a kill of their server. */
 @Timeout(60)
 @Tag("W125")
+@Tag("extended")
 class RestartTest {
   /** Changes are saved within a second. The rest allows for a busy machine. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(20).toNanos();

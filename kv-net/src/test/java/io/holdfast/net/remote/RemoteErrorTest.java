@@ -18,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An error strikes at each point of a call in turn. Every call ends, and later ones work. */
+@Tag("extended")
 class RemoteErrorTest {
   private static final String SUCCESS =
 """

@@ -30,6 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Each test has one session for all its transactions, as a request has with open-in-view. */
 @Timeout(60)
 @Tag("G49")
+@Tag("extended")
 class EntityTest {
   private static final BlockingMethods METHODS = Access.JPA.methods();
   private static final EntityManagerFactory FACTORY =

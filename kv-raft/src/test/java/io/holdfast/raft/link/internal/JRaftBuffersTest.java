@@ -7,12 +7,14 @@ import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
 import io.holdfast.testkit.internal.ChildJvm;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs in a JVM of its own, because JRaft reads the size of its pool only once. */
 @Timeout(60)
+@Tag("extended")
 class JRaftBuffersTest {
   @Test
   void shouldKeepNoRequestBufferOnceAStoreHasBeenOpened(@TempDir Path folder) throws Exception {

@@ -16,11 +16,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that the benchmark's lock for NATS excludes other holders. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class HandWrittenLocksTest {
   private static final int CALLERS = 4;
   private static final int ROUNDS = 50;

@@ -7,8 +7,10 @@ import io.holdfast.bench.target.BenchLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ContendedLockLoadTest {
   /** Long enough for two of the callers to get a turn on a machine that is busy. */
   private static final Duration ROUND = Duration.ofSeconds(2);

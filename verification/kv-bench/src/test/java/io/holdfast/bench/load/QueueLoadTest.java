@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ class QueueLoadTest {
 
   @ParameterizedTest
   @EnumSource(names = {"QUEUE_MUTEX", "QUEUE_SEMAPHORE", "QUEUE_READERS"})
+  @Tag("extended")
   void shouldServeEveryWaiterOnARealServer(Workload workload) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var target = NatsTarget.at(node.url().orElseThrow(), List.of());

@@ -76,7 +76,8 @@ class PartitionScaleIT {
                 start("member-" + i, i < 3 ? Duration.ZERO : RESTART_DELAY);
               }
             });
-        System.out.printf("peak: %d threads%n", ManagementFactory.getThreadMXBean().getPeakThreadCount());
+        System.out.printf(
+            "peak: %d threads%n", ManagementFactory.getThreadMXBean().getPeakThreadCount());
         measureIdle();
         measure("join", PARTITIONS / (MEMBERS + 1), () -> start("extra", RESTART_DELAY));
         // The first member is also the planner.

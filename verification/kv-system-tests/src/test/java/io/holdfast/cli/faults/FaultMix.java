@@ -52,7 +52,10 @@ final class FaultMix {
   private long longestOutage;
   private long end;
 
-  /** With {@code everyKind}, the mix outlasts {@code time} until it has injected each kind or found a violation. */
+  /**
+   * With {@code everyKind}, the mix outlasts {@code time} until it has injected each kind or found
+   * a violation.
+   */
   FaultMix(
       Path directory,
       long seed,

@@ -249,6 +249,11 @@ final class Connection implements Receiver, Backlogs.Reader {
     checksHealth = true;
   }
 
+  /** Returns whether the client checks health, as Holdfast's own does. Event loop only. */
+  boolean isHoldfastClient() {
+    return checksHealth;
+  }
+
   /** See {@link Reply#sendAway}. Event loop only. */
   void sendAway() {
     if (!checksHealth && System.nanoTime() - openedNanos >= MIN_STAY_NANOS) {

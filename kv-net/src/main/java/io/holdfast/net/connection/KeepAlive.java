@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.command.MessageId;
 import io.holdfast.net.protocol.ServerFrame;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -13,9 +14,16 @@ import org.jspecify.annotations.Nullable;
 final class KeepAlive {
   private static final int MAX_UNANSWERED = 2;
 
-  private final Connection connection;
-  private final long intervalNanos;
+  /**
+   * A silent connection ends within four intervals, so at two thirds of the time for which the
+   * store remembers a write.
+   */
+  private static final long MAX_RETRYING_INTERVAL_NANOS =
+      MessageId.Request.SHORTEST_MEMORY.dividedBy(6).toNanos();
 
+  private final Connection connection;
+
+  private long intervalNanos;
   private boolean active;
   private int unanswered;
   private @Nullable Future<?> next;
@@ -35,13 +43,24 @@ final class KeepAlive {
     }
   }
 
-  /** Records that a frame was received. */
+  /**
+   * Records that a frame was handled. Holdfast's own client repeats writes on other connections, so
+   * a stalled proxy must not deliver the original after its outcome is forgotten (guarantee G5).
+   */
   void markActive() {
     active = true;
+    if (intervalNanos > MAX_RETRYING_INTERVAL_NANOS
+        && connection.isHoldfastClient()
+        && !connection.isClosed()) {
+      intervalNanos = MAX_RETRYING_INTERVAL_NANOS;
+      stop();
+      start();
+    }
   }
 
   private void check() {
-    if (active) {
+    // A throttled client's replies are not read. The write deadline ends one that has stalled.
+    if (active || (connection.isHoldfastClient() && connection.input().isPaused())) {
       active = false;
       unanswered = 0;
     } else if (unanswered == MAX_UNANSWERED) {

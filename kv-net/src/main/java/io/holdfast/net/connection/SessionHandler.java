@@ -60,11 +60,11 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       connection.closeAfterFlush();
       return;
     }
-    liveness.markActive();
     if (frame instanceof ClientFrame.Violation violation) {
       violations.report(connection.id(), ctx.channel().remoteAddress(), violation.text());
     }
     session.accept(frame);
+    liveness.markActive();
     connection.input().afterFrame();
   }
 

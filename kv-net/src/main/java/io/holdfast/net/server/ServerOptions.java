@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxSubscriptions the maximum number of subscriptions per client
  * @param maxPendingBytes the backlog at which a slow client is disconnected
  * @param writeDeadline how long a client with a backlog may read nothing before it is disconnected
- * @param pingInterval the idle time before a ping; two unanswered pings disconnect the client
+ * @param pingInterval the idle time before a ping, at most 20 s for Holdfast's own client; two
+ *     unanswered pings disconnect the client
  * @param maxReplicas the highest replica count that a bucket may request; a larger cluster raises
  *     it to its size
  * @param ioThreads the number of event loops

@@ -57,6 +57,11 @@ public final class InputThrottle {
     }
   }
 
+  /** Returns whether the client's frames are left unread. */
+  public boolean isPaused() {
+    return !channel.config().isAutoRead();
+  }
+
   private boolean isOverLimit() {
     return !channel.isWritable() || writeBytes.get() >= MAX_WRITE_BYTES;
   }

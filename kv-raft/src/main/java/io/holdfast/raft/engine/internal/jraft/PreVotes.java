@@ -14,8 +14,17 @@ import io.holdfast.raft.engine.GroupStorage;
  * outdated, and the candidate may be the only one that can win (Raft dissertation, section 4.1). A
  * pre-vote changes no state, so safety does not depend on this class. Thread-safe.
  */
-public record PreVotes(Node node, GroupStorage storage) {
+public record PreVotes(Node node, GroupStorage storage, PreVoteTies ties) {
   Message answer(RequestVoteRequest request) {
+    Message answer = answerByLog(request);
+    return answer instanceof RequestVoteResponse response
+            && response.getGranted()
+            && ties.tryRefuse(request)
+        ? response.toBuilder().setGranted(false).build()
+        : answer;
+  }
+
+  private Message answerByLog(RequestVoteRequest request) {
     Message answer = ((RaftServerService) node).handlePreVoteRequest(request);
     return answer instanceof RequestVoteResponse response
             && !response.hasErrorResponse()

@@ -24,6 +24,7 @@ final class ScriptedPeers implements PeerLink {
   final BlockingQueue<InvokeCallback> unanswered = new LinkedBlockingQueue<>();
 
   volatile boolean reachable = true;
+  volatile boolean answersVotes = true;
   volatile boolean answersReadHeartbeats = true;
   private volatile PeerRequests node;
 
@@ -44,7 +45,7 @@ final class ScriptedPeers implements PeerLink {
     if (!reachable) {
       throw new RemotingException("the peer is down");
     }
-    if (request instanceof RequestVoteRequest vote) {
+    if (request instanceof RequestVoteRequest vote && answersVotes) {
       reply(
           callback,
           RequestVoteResponse.newBuilder().setTerm(vote.getTerm()).setGranted(true).build());

@@ -179,7 +179,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     }
     return isChanging(node)
         ? role(node)
-        : "not ready (it cannot reach the leader, or its disk is full)";
+        : "not ready (it cannot reach the leader, is still catching up, or its disk is full)";
   }
 
   private static String details(NodeStatus node) {

@@ -45,7 +45,7 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
    * @param clients the NATS client address as {@code HOST:PORT}, or empty if unreachable or not
    *     serving clients
    * @param ready whether the node responded and accepts writes, for which it needs disk space and
-   *     contact with a leader
+   *     contact with a leader, and must have caught up since it started
    * @param slowDisk whether the node reported that the syncs of its log are slow
    */
   public record NodeStatus(

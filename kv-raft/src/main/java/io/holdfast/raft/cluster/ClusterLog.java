@@ -36,7 +36,7 @@ public interface ClusterLog {
     return false;
   }
 
-  /** Returns whether this node accepts ordinary writes: it has disk space and reaches a leader. */
+  /** Returns whether this node has disk space, reaches a leader and has caught up with it. */
   default boolean isReady() {
     return hasRoom();
   }

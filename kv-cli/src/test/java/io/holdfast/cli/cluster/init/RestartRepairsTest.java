@@ -98,6 +98,10 @@ class RestartRepairsTest {
         () ->
             Eventually.once(LONG, HoldfastException.class, () -> Waiting.on(node.quota().quota()))
                 .isDefault());
+    Eventually.until(
+        LONG,
+        "ready nodes",
+        () -> Waiting.on(control.status()).nodes().stream().allMatch(each -> each.ready()));
   }
 
   private static void assertReported(

@@ -61,11 +61,11 @@ final class ClusterProblems {
                 name,
                 "Node "
                     + name
-                    + " refuses writes: its disk is full"
                     + (standalone
-                        ? " or has failed"
-                        : ", or it cannot reach or keep up with the leader"),
-                "Free disk space, or see its log for another cause, and check",
+                        ? " refuses writes: its disk is full or has failed"
+                        : " is not ready: it is catching up, it cannot reach the leader, or its disk is full"),
+                (standalone ? "Free" : "Let it catch up, free")
+                    + " disk space, or see its log for another cause, and check",
                 check));
       }
       if (leader != null

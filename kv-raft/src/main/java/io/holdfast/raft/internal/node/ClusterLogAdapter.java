@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param applied supplies the last applied index
  * @param room supplies whether the log has space to grow
+ * @param caughtUp supplies whether the node has been up to date since it started
  * @param group available only after the group has opened
  */
 public record ClusterLogAdapter(
@@ -30,6 +31,7 @@ public record ClusterLogAdapter(
     LeaderState leaderState,
     LongSupplier applied,
     BooleanSupplier room,
+    BooleanSupplier caughtUp,
     SyncMonitor disk,
     Supplier<ConsensusGroup> group)
     implements ClusterLog {
@@ -70,7 +72,7 @@ public record ClusterLogAdapter(
 
   @Override
   public boolean isReady() {
-    return hasRoom() && log.writeRefusal().isEmpty();
+    return hasRoom() && caughtUp.getAsBoolean() && log.writeRefusal().isEmpty();
   }
 
   @Override

@@ -3,12 +3,15 @@ apiVersion: v1
 kind: Service
 metadata:
   name: holdfast-peers
+  annotations: {config.linkerd.io/opaque-ports: "4222"}
 spec:
   clusterIP: None
   # Nodes become ready only after they have found each other.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: holdfast}
   ports:
+    # Clients reach each node under this service's names too.
+    - {name: clients, port: 4222, appProtocol: tcp}
     - {name: peers, port: 6222}
     - {name: http, port: 8222}
 ---
@@ -16,10 +19,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: holdfast
+  # The server sends first, so a service mesh must not wait for the client to detect the protocol.
+  annotations: {config.linkerd.io/opaque-ports: "4222"}
 spec:
   selector: {app.kubernetes.io/name: holdfast}
   ports:
-    - {name: clients, port: 4222}
+    - {name: clients, port: 4222, appProtocol: tcp}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -46,7 +51,7 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: holdfast}
-      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8222"}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8222", config.linkerd.io/opaque-ports: "4222"}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

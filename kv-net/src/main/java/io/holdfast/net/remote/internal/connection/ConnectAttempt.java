@@ -193,7 +193,7 @@ final class ConnectAttempt {
     if (stage == Stage.CONNECTED && !greeting.startsWith("INFO")) {
       return "the port is open, but no NATS handshake completed"
           + (timedOut ? " within " + limit() : "")
-          + ": the server sent no INFO; check the port, and whether the server expects the TLS handshake first";
+          + ": the server sent no INFO; check the port, whether the server expects the TLS handshake first, and whether a proxy waits for the client to send first";
     }
     String step = stage == Stage.HANDSHAKING ? "the TLS handshake" : "the login";
     return timedOut

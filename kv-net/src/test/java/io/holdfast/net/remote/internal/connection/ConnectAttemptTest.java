@@ -46,6 +46,7 @@ class ConnectAttemptTest {
 
       assertTrue(said.contains("the port is open, but no NATS handshake completed"), said);
       assertTrue(said.contains("within 200 ms"), said);
+      assertTrue(said.contains("proxy"), said);
     }
   }
 

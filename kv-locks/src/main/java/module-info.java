@@ -23,6 +23,8 @@ module io.holdfast.locks {
   exports io.holdfast.locks.internal.inspect to
       io.holdfast.cli,
       io.holdfast.console;
+  exports io.holdfast.locks.internal.lease to
+      io.holdfast.election;
   exports io.holdfast.locks.internal.metrics to
       io.holdfast.election;
   exports io.holdfast.locks.internal.mutex to

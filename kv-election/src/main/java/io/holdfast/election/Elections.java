@@ -94,6 +94,9 @@ public interface Elections extends AutoCloseable {
    * resign, and closes the client. A task that is still running then is treated as in {@link
    * #close}.
    *
+   * <p>If the store is down, it ends within {@code longest} plus the longer of {@link
+   * LocksOptions#leaseTtl} and {@link LocksOptions#closeTimeout}, and the lease expires.
+   *
    * @param longest the maximum time to wait for resignations
    * @return a future with whether all leaders resigned in time
    * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative; the client

@@ -15,6 +15,7 @@ import io.holdfast.locks.internal.barrier.LeasedBarrier;
 import io.holdfast.locks.internal.barrier.NamedBarrier;
 import io.holdfast.locks.internal.barrier.NamedLatch;
 import io.holdfast.locks.internal.hold.ClosingClient;
+import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
@@ -60,6 +61,9 @@ final class LockClient implements Locks, ClosingClient {
 
   /** Completed in the mailbox when closing begins, with the holds that remain. */
   private final CompletableFuture<DrainReport> remaining = new CompletableFuture<>();
+
+  /** Completed when the leases are deleted or left to expire. */
+  private final CompletableFuture<Void> leasesEnded = new CompletableFuture<>();
 
   /** Completed with those holds when closing has ended. */
   private final CompletableFuture<DrainReport> closed = new CompletableFuture<>();
@@ -245,6 +249,9 @@ final class LockClient implements Locks, ClosingClient {
     checkNotNegative(longest);
     session.post(
         () -> {
+          var unused =
+              remaining.thenRun(
+                  () -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
           holds.whenEmpty(this::end);
           session.calls.close();
           if (holds.all().isEmpty()) {
@@ -314,8 +321,8 @@ final class LockClient implements Locks, ClosingClient {
       remaining.complete(report);
       session.calls.close();
       List.copyOf(observations).forEach(HolderWatch::close);
-      var unused =
-          holds.closeLeases().whenComplete((nothing, error) -> session.post(() -> ended(report)));
+      var unusedEnd = leasesEnded.thenRun(() -> session.post(() -> ended(report)));
+      var unused = holds.closeLeases().whenComplete((nothing, error) -> leasesEnded.complete(null));
     }
   }
 

@@ -338,6 +338,9 @@ public interface Locks extends AutoCloseable {
    * Shuts down gracefully: fails pending and new acquire calls, waits for holds to be released, and
    * closes the client.
    *
+   * <p>If the store is down, it ends within {@code longest} plus the longer of {@link
+   * LocksOptions#leaseTtl} and {@link LocksOptions#closeTimeout}, and the lease expires.
+   *
    * @param longest the maximum time to wait for releases
    * @return a future with the holds that were not released in time
    * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative

@@ -14,6 +14,7 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.LocalJobs;
@@ -218,17 +219,37 @@ final class DefaultJobs implements Jobs, LocalJobs {
 
   @Override
   public CompletableFuture<Boolean> drainAsync(Duration timeout) {
+    return stop(timeout, DrainLimit.of(options));
+  }
+
+  /** Waits for the runs until {@code timeout}, and then for the shutdown until {@code limit}. */
+  private CompletableFuture<Boolean> stop(Duration timeout, Duration limit) {
     var idle = runners.drain(drainLocks);
     var leavingAlready = leaving.get();
     if (leavingAlready != null) {
-      return leavingAlready.thenApply(left -> idle.isDone());
+      return awaitShutdown(limit, leavingAlready).thenApply(left -> idle.isDone());
     }
     if (draining.compareAndSet(false, true)) {
       var unused =
           spread != null ? spread.leave() : runners.detached().thenRun(() -> handOver(idle));
     }
     return within(timeout, idle)
-        .thenCompose(finished -> shutDown(idle).thenApply(left -> finished));
+        .thenCompose(finished -> awaitShutdown(limit, shutDown(idle)).thenApply(left -> finished));
+  }
+
+  private CompletableFuture<Void> awaitShutdown(Duration limit, CompletableFuture<Void> shutdown) {
+    return within(limit, shutdown)
+        .thenAccept(
+            inTime -> {
+              if (!inTime) {
+                warnOfTimeout();
+              }
+            });
+  }
+
+  private static void warnOfTimeout() {
+    log.warn(
+        "Timed out releasing job leadership; another process can take over once the lease expires");
   }
 
   /** Resigns during a drain as soon as a successor can run the other jobs. */
@@ -249,16 +270,20 @@ final class DefaultJobs implements Jobs, LocalJobs {
                 });
   }
 
-  /** Completes with true when {@code idle} does, or with false when the timeout expires. */
-  private CompletableFuture<Boolean> within(Duration timeout, CompletableFuture<Void> idle) {
+  /** Completes with true when {@code step} does, or with false when the timeout expires. */
+  private CompletableFuture<Boolean> within(Duration timeout, CompletableFuture<Void> step) {
     var inTime = new CompletableFuture<Boolean>();
     Duration delay = timeout.compareTo(MAX_DELAY) < 0 ? timeout : MAX_DELAY;
     var end = scheduler.schedule(delay, () -> inTime.complete(false));
     var unused =
-        idle.thenRun(
-            () -> {
+        step.whenComplete(
+            (done, failure) -> {
               end.cancel();
-              inTime.complete(true);
+              if (failure == null) {
+                inTime.complete(true);
+              } else {
+                inTime.completeExceptionally(failure);
+              }
             });
     return inTime;
   }
@@ -307,11 +332,9 @@ final class DefaultJobs implements Jobs, LocalJobs {
   @Override
   public void close() {
     try {
-      Closing.await(() -> drainAsync(Duration.ZERO), options.closeTimeout());
+      Closing.await(() -> stop(Duration.ZERO, MAX_DELAY), options.closeTimeout());
     } catch (TimeoutException e) {
-      log.warn(
-          "Timed out releasing job leadership; another process can take over once the"
-              + " lease expires");
+      warnOfTimeout();
     } catch (ExecutionException e) {
       throw new IllegalStateException("unexpected failure while closing the job scheduler", e);
     }

@@ -249,6 +249,9 @@ public interface Jobs extends AutoCloseable {
    * remain. Another process takes over the other jobs meanwhile, and each active job once its run
    * has ended.
    *
+   * <p>If the store is down, it ends within {@code timeout} plus the longer of {@link
+   * LocksOptions#leaseTtl} and {@link LocksOptions#closeTimeout}, and the lease expires.
+   *
    * @param timeout how long to wait before interrupting
    * @return a future with true if all runs finished in time
    */

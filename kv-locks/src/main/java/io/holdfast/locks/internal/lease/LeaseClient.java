@@ -45,6 +45,7 @@ public final class LeaseClient implements Leases {
   final Session session;
   private final Runnable afterClose;
   private final Set<Activity> activities = new LinkedHashSet<>();
+  private final CompletableFuture<Void> leasesEnded = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private boolean closing;
 
@@ -162,11 +163,19 @@ public final class LeaseClient implements Leases {
     return session.context.around(closed.copy());
   }
 
+  /** Closes the client, and leaves its leases to expire if the store does not answer in time. */
+  public CompletableFuture<Void> closeAsync(Duration timeout) {
+    var done = closeAsync();
+    session.post(() -> session.giveUpAfter(timeout, leasesEnded));
+    return done;
+  }
+
   private void end() {
     if (!closing) {
       closing = true;
       List.copyOf(activities).forEach(this::stop);
-      var unused = session.close().thenRun(() -> session.runOutside(this::ended));
+      var unusedEnd = leasesEnded.thenRun(() -> session.runOutside(this::ended));
+      var unused = session.close().thenRun(() -> leasesEnded.complete(null));
     }
   }
 

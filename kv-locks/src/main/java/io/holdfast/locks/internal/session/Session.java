@@ -12,6 +12,7 @@ import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
@@ -58,6 +59,8 @@ import org.jspecify.annotations.Nullable;
 public final class Session implements Supervisor.Client {
   /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
   public static final Duration NEVER = Duration.ofDays(36_500);
+
+  private static final Log log = Log.of(Locks.class);
 
   public final LocksOptions options;
   public final Scheduler scheduler;
@@ -360,6 +363,20 @@ public final class Session implements Supervisor.Client {
     var finished = cleanups.finish();
     var expiry = after(options.leaseTtl(), () -> finished.complete(null));
     return finished.thenRun(expiry::cancel);
+  }
+
+  /** Completes {@code leasesEnded} after the delay, if the store has not answered by then. */
+  public void giveUpAfter(Duration delay, CompletableFuture<Void> leasesEnded) {
+    var timer =
+        after(
+            delay,
+            () -> {
+              if (!leasesEnded.isDone()) {
+                log.warn("Timed out deleting the lease; it will expire after its TTL");
+                leasesEnded.complete(null);
+              }
+            });
+    var unused = leasesEnded.thenRun(timer::cancel);
   }
 
   /** Sends a request and handles the reply in the mailbox. */

@@ -1,0 +1,15 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+
+/** Limits the end of a drain, because retries at a store that is down outlast the lease. */
+public final class DrainLimit {
+  private DrainLimit() {}
+
+  /** Returns how long a drain waits for the store after its timeout. */
+  public static Duration of(LocksOptions options) {
+    Duration ttl = options.leaseTtl();
+    return ttl.compareTo(options.closeTimeout()) > 0 ? ttl : options.closeTimeout();
+  }
+}

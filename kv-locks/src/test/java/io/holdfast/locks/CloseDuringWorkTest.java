@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.internal.hold.AsyncSection;
 import io.holdfast.locks.internal.hold.ClosingClient;
+import io.holdfast.testkit.LogText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -162,6 +163,27 @@ class CloseDuringWorkTest {
     alice.link.cut();
 
     assertTrue(world.time.runUntil(alice.locks.closeAsync()::isDone, ofSeconds(20)));
+  }
+
+  @Test
+  void shouldWarnBeforeTheLeaseExpiresIfTheStoreIsCutOff() {
+    start(alice.locks.mutex("a"), work.minimalCompletionStage());
+    alice.acquire("plain");
+    var rival = bob.queue("a");
+    alice.link.requestTimeout(ofSeconds(30));
+    alice.link.cut();
+    world.time.advance(ofSeconds(6));
+
+    try (var log = new LogText()) {
+      var unused = alice.locks.closeAsync();
+      world.time.advance(ofMillis(2900));
+      assertEquals(0, log.lines("under the locks [a]"), "the lock is still safe");
+      world.time.advance(ofMillis(200));
+
+      assertEquals(1, log.lines("under the locks [a]"), log.all());
+      assertFalse(rival.isDone());
+      assertTrue(world.time.runUntil(rival::isDone, ofSeconds(2)));
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.junit.stop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.KeyValueStore;
@@ -9,6 +10,7 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.LogText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -120,6 +122,27 @@ class ClosingCallersTest {
     locks.close();
 
     assertFree("a");
+  }
+
+  @Test
+  void shouldWarnBeforeALongCloseLetsTheLeaseExpire() throws Exception {
+    locks.close();
+    Duration ttl = Duration.ofSeconds(5);
+    locks = Locks.on(store, options -> options.leaseTtl(ttl).safetyMargin(0.5).closeTimeout(LONG));
+    var end = new CompletableFuture<>();
+    start("a", held -> end.join(), () -> {});
+
+    try (var log = new LogText();
+        var rival = Locks.on(node.store())) {
+      var closer = startAndAwaitBlocking(locks::close);
+      Eventually.until(LONG, "the warning", () -> log.lines("under the locks [a]") > 0);
+      boolean stillTaken = rival.holder("a").isPresent();
+      end.complete(null);
+      closer.join();
+
+      assertTrue(stillTaken, "the lease expired before the warning");
+      assertEquals(1, log.lines("under the locks [a]"), log.all());
+    }
   }
 
   @Test

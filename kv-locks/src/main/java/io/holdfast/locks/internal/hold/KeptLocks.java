@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.session.Session;
@@ -33,6 +34,10 @@ public final class KeptLocks {
   /** The hand-over of each task's lock. */
   private volatile Map<HeldLock, CompletableFuture<?>> tasks = Map.of();
 
+  /** When the first of those locks becomes unsafe, on the monotonic clock. */
+  private volatile long deadlineNanos;
+
+  private volatile Scheduler.Cancellation reportTimer = () -> {};
   private volatile List<String> reported = List.of();
 
   KeptLocks(Session session) {
@@ -59,7 +64,17 @@ public final class KeptLocks {
         ExpiringHolds.add(held.owner().key());
       }
     }
+    Duration safe =
+        handOvers.keySet().stream()
+            .map(held -> held.lease().safeTimeLeft())
+            .min(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    deadlineNanos = session.clock.nanos() + safe.toNanos();
     tasks = Map.copyOf(handOvers);
+    if (!handOvers.isEmpty()) {
+      // Closing may wait for a store that is cut off until the lease has expired.
+      reportTimer = session.scheduler.schedule(safe, this::report);
+    }
   }
 
   private CompletableFuture<Void> handOver(HeldLock held) {
@@ -88,19 +103,33 @@ public final class KeptLocks {
             .filter(Predicate.not(HeldLock::needsCurrentThread))
             .map(this::handedOver)
             .toArray(CompletableFuture<?>[]::new);
+    var done = CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), limit);
     // After one TTL, nothing is left to hand over.
     Duration ttl = session.options.leaseTtl();
+    Duration left = timeout.compareTo(ttl) < 0 ? timeout : ttl;
+    // The timer may have ended with the client's scheduler.
+    Duration safe = Duration.ofNanos(Math.max(0, deadlineNanos - session.clock.nanos()));
+    if (safe.compareTo(left) < 0 && !completes(done, safe)) {
+      report();
+      left = left.minus(safe);
+    }
+    if (!completes(done, left)) {
+      log.debug("Not all locks were handed over; they will expire with their lease");
+    }
+  }
+
+  private static boolean completes(CompletableFuture<?> step, Duration timeout) {
     try {
-      Closing.await(
-          () -> CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), limit),
-          timeout.compareTo(ttl) < 0 ? timeout : ttl);
+      Closing.await(() -> step, timeout);
+      return true;
     } catch (TimeoutException | ExecutionException e) {
-      log.debug("Not all locks were handed over; they will expire with their lease", e);
+      return false;
     }
   }
 
   /** Warns once of the tasks that may still be running. */
   public synchronized void report() {
+    reportTimer.cancel();
     List<String> names =
         tasks.keySet().stream()
             .filter(held -> held.work.isRunning())

@@ -154,6 +154,11 @@ public final class SessionLease {
     return ttl().minus(margin);
   }
 
+  /** Returns what is left of that time, even if the term has ended early. */
+  public Duration safeTimeLeft() {
+    return excess(safeTime(), renewal().sinceConfirmed());
+  }
+
   /**
    * Calls {@code ready} once the lease exists, or {@code failed} if it cannot be created.
    *

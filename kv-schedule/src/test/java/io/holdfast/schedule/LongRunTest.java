@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs that outlast their period, their time limit or their leader. */
 class LongRunTest {
@@ -189,6 +191,37 @@ class LongRunTest {
 
     pass(7);
     assertEquals(Run.Cause.RERUN, reports.get(1).cause());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, 1", "false, false, 1", "true, true, 0"})
+  void shouldWarnOnceOfAnInterruptedRunUnlessItIsRepeated(
+      boolean stops, boolean reruns, int warnings) {
+    var jobs = start("a", reruns ? report(stops).rerunning() : report(stops));
+    pass(10);
+
+    try (var log = new LogText()) {
+      assertFalse(get(jobs.drainAsync(Duration.ofSeconds(1))));
+      pass(20);
+
+      assertEquals(warnings, log.lines("Run 1 of job 'report' was interrupted"), log.all());
+    }
+  }
+
+  @Test
+  void shouldWarnOfARunThatALostLeadershipInterrupts() {
+    var process = time.client("a");
+    Jobs.on(store, LocksOptions.on(process).random(random)).start(report(true));
+    pass(11);
+
+    try (var log = new LogText()) {
+      process.pause();
+      pass(20);
+      process.resume();
+      pass(1);
+
+      assertEquals(1, log.lines("Run 1 of job 'report' was interrupted"), log.all());
+    }
   }
 
   private Job report(boolean stopsWhenInterrupted) {

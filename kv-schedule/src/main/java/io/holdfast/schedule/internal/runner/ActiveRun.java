@@ -97,8 +97,17 @@ final class ActiveRun {
 
   /** Interrupts the work because this process is closing or has lost its leadership. */
   void interrupt() {
+    boolean cutShort = !interrupted && timeout == null && !ended().toCompletableFuture().isDone();
     interrupted = true;
     work.interrupt();
+    // Not at its end, which the process may not live to see.
+    if (cutShort && !job.reruns()) {
+      log.warn(
+          "Run {} of job '{}' was interrupted, because this process is closing or has lost the job."
+              + " It may be incomplete, and is not repeated; see Job.rerunning",
+          run.number(),
+          job.name());
+    }
   }
 
   /** Returns whether {@link #interrupt} stopped the work before its time limit did. */

@@ -9,6 +9,8 @@ import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.GuardedOutput;
+import io.holdfast.cli.support.Halt;
+import io.holdfast.cli.support.HeapMonitor;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.cli.support.LogLevel;
 import io.holdfast.cli.support.SizeConverter;

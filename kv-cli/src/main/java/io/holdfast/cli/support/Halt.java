@@ -1,7 +1,5 @@
-package io.holdfast.cli.server;
+package io.holdfast.cli.support;
 
-import io.holdfast.cli.support.ExitCode;
-import io.holdfast.cli.support.GuardedOutput;
 import io.holdfast.kv.internal.DaemonThreads;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -13,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Ends the server with a last line on the real standard error, even if the heap is full or that
  * stream is blocked. Everything that it needs is allocated and started beforehand. Thread-safe.
  */
-final class Halt {
+public final class Halt {
   private static final long TIMEOUT_MILLIS = 3000;
   private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -25,17 +23,17 @@ final class Halt {
   private boolean begun;
 
   /** Starts the thread that halts if the line cannot be written. */
-  void prepare() {
+  public void prepare() {
     // Resolves the classes on this path while there is memory for that.
     GuardedOutput.drainErrors(0);
     DaemonThreads.create("holdfast-halt", this::haltWhenLate).start();
   }
 
-  void outOfMemory() {
+  public void outOfMemory() {
     with(outOfMemory);
   }
 
-  void with(String line) {
+  public void with(String line) {
     with((line + System.lineSeparator()).getBytes(GuardedOutput.errorCharset()));
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.cli.server;
+package io.holdfast.cli.support;
 
 import java.lang.ref.SoftReference;
 
@@ -9,7 +9,7 @@ import java.lang.ref.SoftReference;
  * <p>The JVM clears soft references before it throws that error. Everything needed after that point
  * is allocated and loaded beforehand.
  */
-final class HeapMonitor implements Runnable {
+public final class HeapMonitor implements Runnable {
   private static final long POLL_MILLIS = 250;
   private static final int MIN_FREE_DIVISOR = 10;
 
@@ -20,7 +20,7 @@ final class HeapMonitor implements Runnable {
     this.halt = halt;
   }
 
-  static void start(Halt halt) {
+  public static void start(Halt halt) {
     var thread = new Thread(new HeapMonitor(halt), "holdfast-heap");
     thread.setDaemon(true);
     thread.start();

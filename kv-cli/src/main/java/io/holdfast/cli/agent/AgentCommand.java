@@ -4,6 +4,8 @@ import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.GuardedOutput;
+import io.holdfast.cli.support.Halt;
+import io.holdfast.cli.support.HeapMonitor;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;
@@ -37,6 +39,9 @@ import picocli.CommandLine.Spec;
       "  curl -X POST http://127.0.0.1:4280/v1/release/ID"
     })
 public final class AgentCommand implements Callable<Integer> {
+  /** An agent survives a short burst, because its clients restart after an error. */
+  private static final Duration FULL_HEAP_GRACE = Duration.ofSeconds(10);
+
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
@@ -91,6 +96,9 @@ public final class AgentCommand implements Callable<Integer> {
               GuardedOutput.drain();
             };
         String url = listen(agent, address);
+        var halt = new Halt("watch less data");
+        halt.prepare();
+        HeapMonitor.start(halt, FULL_HEAP_GRACE);
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "holdfast-shutdown"));
         spec.commandLine()
             .getOut()

@@ -60,7 +60,7 @@ public final class ServerCommand implements Callable<Integer> {
   /** Fits one bucket (2,400 bytes plus its name) and one entry (150 bytes plus its contents). */
   private static final long MIN_QUOTA = 4096;
 
-  private final Halt halt = new Halt();
+  private final Halt halt = new Halt("lower the quota");
 
   @Spec private CommandSpec spec;
 
@@ -234,7 +234,7 @@ public final class ServerCommand implements Callable<Integer> {
         Runtime.getRuntime()
             .addShutdownHook(
                 new Thread(() -> stop(requireNonNull(running.get())), "holdfast-shutdown"));
-        HeapMonitor.start(halt);
+        HeapMonitor.start(halt, Duration.ZERO);
       }
       // Warn only after a successful start, so that a failed start prints just its error.
       warn(config);

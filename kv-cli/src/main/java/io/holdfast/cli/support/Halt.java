@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the server with a last line on the real standard error, even if the heap is full or that
+ * Ends the process with a last line on the real standard error, even if the heap is full or that
  * stream is blocked. Everything that it needs is allocated and started beforehand. Thread-safe.
  */
 public final class Halt {
@@ -17,10 +17,15 @@ public final class Halt {
 
   private final Runtime runtime = Runtime.getRuntime();
   private final FileOutputStream errors = new FileOutputStream(FileDescriptor.err);
-  private final byte[] outOfMemory =
-      "holdfast: halted because it ran out of memory: raise -Xmx or lower the quota.\n"
-          .getBytes(StandardCharsets.UTF_8);
+  private final byte[] outOfMemory;
   private boolean begun;
+
+  /** {@code remedy} says how the process can need less memory, such as "lower the quota". */
+  public Halt(String remedy) {
+    this.outOfMemory =
+        ("holdfast: halted because it ran out of memory: raise -Xmx or " + remedy + ".\n")
+            .getBytes(StandardCharsets.UTF_8);
+  }
 
   /** Starts the thread that halts if the line cannot be written. */
   public void prepare() {

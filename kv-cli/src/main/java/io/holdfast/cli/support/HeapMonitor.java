@@ -1,9 +1,10 @@
 package io.holdfast.cli.support;
 
 import java.lang.ref.SoftReference;
+import java.time.Duration;
 
 /**
- * Halts the server when its heap is full. Netty and futures swallow {@link OutOfMemoryError}, so
+ * Halts the process when its heap is full. Netty and futures swallow {@link OutOfMemoryError}, so
  * the process could otherwise keep collecting garbage without serving.
  *
  * <p>The JVM clears soft references before it throws that error. Everything needed after that point
@@ -11,17 +12,21 @@ import java.lang.ref.SoftReference;
  */
 public final class HeapMonitor implements Runnable {
   private static final long POLL_MILLIS = 250;
+  private static final long COLLECTION_MILLIS = 1000;
   private static final int MIN_FREE_DIVISOR = 10;
 
   private final Runtime runtime = Runtime.getRuntime();
   private final Halt halt;
+  private final long graceNanos;
 
-  private HeapMonitor(Halt halt) {
+  private HeapMonitor(Halt halt, Duration grace) {
     this.halt = halt;
+    this.graceNanos = grace.toNanos();
   }
 
-  public static void start(Halt halt) {
-    var thread = new Thread(new HeapMonitor(halt), "holdfast-heap");
+  /** Starts a monitor that halts once the heap has been full for {@code grace}. */
+  public static void start(Halt halt, Duration grace) {
+    var thread = new Thread(new HeapMonitor(halt, grace), "holdfast-heap");
     thread.setDaemon(true);
     thread.start();
   }
@@ -29,11 +34,8 @@ public final class HeapMonitor implements Runnable {
   @Override
   public void run() {
     try {
-      while (!isFull()) {
-        var canary = new SoftReference<>(new Object());
-        while (canary.get() != null) {
-          Thread.sleep(POLL_MILLIS);
-        }
+      while (!staysFull()) {
+        awaitShortage();
       }
       halt.outOfMemory();
     } catch (OutOfMemoryError full) {
@@ -41,6 +43,30 @@ public final class HeapMonitor implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void awaitShortage() throws InterruptedException {
+    try {
+      var canary = new SoftReference<>(new Object());
+      while (canary.get() != null) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (OutOfMemoryError full) {
+      if (graceNanos == 0) {
+        throw full;
+      }
+    }
+  }
+
+  private boolean staysFull() throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (isFull()) {
+      if (System.nanoTime() - startNanos >= graceNanos) {
+        return true;
+      }
+      Thread.sleep(COLLECTION_MILLIS);
+    }
+    return false;
   }
 
   /** A soft reference is also cleared by age, so garbage must not count. */

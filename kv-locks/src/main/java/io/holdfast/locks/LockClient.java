@@ -110,6 +110,11 @@ final class LockClient implements Locks, ClosingClient {
   }
 
   @Override
+  public void expireAfterErrors() {
+    session.expiresAfterErrors = true;
+  }
+
+  @Override
   public Mutex mutex(String name) {
     return new QueuedMutex(holds, LockKeys.of(name), Bytes.EMPTY, HoldTimes.ANY);
   }

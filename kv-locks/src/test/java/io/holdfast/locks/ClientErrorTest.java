@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.hold.HeldLock;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,6 +79,36 @@ class ClientErrorTest {
     Duration lost = world.time.elapsed();
     Duration margin = world.get(granted).minus(lost);
     assertTrue(margin.compareTo(TTL.dividedBy(10)) >= 0, "granted after " + margin);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLeaveTheLeaseToExpireAfterARestartIfAskedTo(boolean closes) {
+    ((ClosingClient) alice).expireAfterErrors();
+    var held = acquire("a");
+    var granted = bob.queue("a").thenApply(next -> world.time.elapsed());
+    Duration promised = world.time.elapsed().plus(held.safeFor());
+
+    restart();
+    if (closes) {
+      assertTrue(world.time.runUntil(alice.closeAsync()::isDone, ofMillis(10)));
+    }
+
+    assertTrue(world.get(granted).compareTo(promised) > 0, "granted at " + granted.join());
+    assertTrue(granted.join().compareTo(TTL.plusSeconds(1)) < 0, "granted at " + granted.join());
+  }
+
+  @Test
+  void shouldDeleteALeaseWithOnlyWaitersAfterARestartEvenIfOthersExpire() {
+    ((ClosingClient) alice).expireAfterErrors();
+    bob.acquire("a");
+    var unused = alice.mutex("a").acquireAsync(LONG);
+    world.settle();
+
+    restart();
+    world.time.advance(TTL.dividedBy(10));
+
+    assertEquals(List.of(), world.keys("queue.>"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.Mutex;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,8 +63,8 @@ final class Clients {
     this.store = store;
     this.loop = loop;
     this.defaults = options;
-    this.locks = Locks.on(store, options);
-    this.elections = Locks.on(store, options.bucket(Elections.BUCKET));
+    this.locks = openLocks(options);
+    this.elections = openLocks(options.bucket(Elections.BUCKET));
     this.leases = Leases.on(store, options.bucket(Leases.BUCKET));
     this.groups =
         new Pool<>(
@@ -76,7 +77,7 @@ final class Clients {
         new Pool<>(
             loop,
             identities,
-            who -> Locks.on(store, options(who)),
+            who -> openLocks(options(who)),
             client -> ignore(client.closeAsync()));
     this.leaseClients =
         new Pool<>(
@@ -90,6 +91,13 @@ final class Clients {
             "buckets of settings",
             bucket -> ConfigView.on(store, bucket, ConfigOptions.on(options.scheduler())),
             view -> options.scheduler().execute(view::close));
+  }
+
+  /** A caller learns of a loss only when it renews, so no error may free its lock early. */
+  private Locks openLocks(LocksOptions options) {
+    Locks client = Locks.on(store, options);
+    ((ClosingClient) client).expireAfterErrors();
+    return client;
   }
 
   /** A client logs its own failure to close, and its lease then expires. */

@@ -455,6 +455,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Override
+  public boolean isHolder() {
+    return true;
+  }
+
+  @Override
   public void confirmed() {
     callbacks.publish(new HoldState.Held());
     renewalWaiters.recheck();

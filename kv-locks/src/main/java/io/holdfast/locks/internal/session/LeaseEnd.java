@@ -34,7 +34,7 @@ final class LeaseEnd {
     NOT_BEGUN,
     /** The lease stays in the store, so that its holders can stop. */
     STOPPING,
-    /** The lease is being deleted, or is gone. */
+    /** The lease is being deleted, is left to expire, or is gone. */
     LEAVING
   }
 
@@ -79,6 +79,13 @@ final class LeaseEnd {
     if (policy != Policy.KEEP_AFTER_LOSS) {
       timer = session.afterUrgent(session.margin(record.ttl()), this::deleteUnlessBusy);
     }
+  }
+
+  /** Leaves the lease to expire, even if the client closes. It is repeated after an error. */
+  void byExpiry() {
+    timer.cancel();
+    phase = Phase.LEAVING;
+    timer = session.afterUrgent(record.ttl(), () -> gone.complete(true));
   }
 
   /** Leaves the lease to expire if deleting it would delay the renewals of others. */

@@ -4,6 +4,11 @@ import io.holdfast.locks.LossReason;
 
 /** Receives lease events in the session's mailbox. */
 public interface LeaseListener {
+  /** Returns whether this is a granted hold, and not a waiter. */
+  default boolean isHolder() {
+    return false;
+  }
+
   /** Called when a renewal is confirmed. */
   default void confirmed() {}
 

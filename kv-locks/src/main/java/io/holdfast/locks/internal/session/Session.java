@@ -82,6 +82,9 @@ public final class Session implements Supervisor.Client {
 
   public volatile Cleanups cleanups = new Cleanups();
 
+  /** Whether a lease with holds is left to expire after an error, instead of being deleted. */
+  public volatile boolean expiresAfterErrors;
+
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
   final LateRenewalWarning lateWarning;

@@ -65,6 +65,7 @@ public final class SessionLease {
   private volatile boolean atRisk;
   private Phase phase = Phase.CREATING;
   private boolean bucketReopened;
+  private boolean hadHolderAtError;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;
@@ -351,6 +352,7 @@ public final class SessionLease {
   /** Ends the term after an error in this client. {@link #abort} must follow. */
   void distrust(LossReason reason) {
     if (term != null) {
+      hadHolderAtError |= listeners.stream().anyMatch(LeaseListener::isHolder);
       phase = isOver() ? phase : Phase.DISTRUSTED;
       term.end(reason);
     }
@@ -388,8 +390,10 @@ public final class SessionLease {
     if (evictionMonitor != null) {
       evictionMonitor.end();
     }
-    if (reason instanceof LossReason.UnreachablePastDeadline
-        || (afterError && !(reason instanceof LossReason.Closed))) {
+    boolean aborted = afterError && !(reason instanceof LossReason.Closed);
+    if (aborted && hadHolderAtError && session.expiresAfterErrors) {
+      end.byExpiry();
+    } else if (aborted || reason instanceof LossReason.UnreachablePastDeadline) {
       end.afterMargin();
     } else {
       end.now();

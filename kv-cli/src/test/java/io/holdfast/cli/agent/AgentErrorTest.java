@@ -1,0 +1,91 @@
+package io.holdfast.cli.agent;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.net.http.HttpEndpoint;
+import io.holdfast.testkit.Eventually;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An error in the agent frees no lock before the deadline that its caller was given. */
+@Tag("extended")
+@Timeout(60)
+class AgentErrorTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  private final AtomicBoolean failing = new AtomicBoolean();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepALockUntilItsDeadline(boolean agentStops) throws Exception {
+    try (var running = new RunningAgent()) {
+      running.agent.close();
+      running.agent =
+          new Agent(
+              running.store,
+              LocksOptions.on(new FailingOnce(running.scheduler)).leaseTtl(Duration.ofSeconds(5)));
+      running.url =
+          URI.create(
+              running.agent.listen(
+                  HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
+      running.locks.mutex("busy").acquire(LONG);
+      long startNanos = System.nanoTime();
+      var grant = running.call("POST /v1/acquire/locks/a?id=holder").ok();
+      var taken = running.locks.mutex("a").acquireAsync(LONG).thenApply(any -> System.nanoTime());
+
+      failing.set(true);
+      running.call("POST /v1/acquire/locks/busy?wait=300ms");
+      Eventually.until(
+          LONG, "the loss", () -> running.call("POST /v1/renew/holder").status() == 410);
+      if (agentStops) {
+        running.agent.close();
+      }
+
+      long promised = ((Number) grant.get("deadline_ms")).longValue();
+      long kept = TimeUnit.NANOSECONDS.toMillis(taken.get() - startNanos);
+      assertTrue(kept >= promised, "kept for " + kept + " of " + promised + " ms");
+    }
+  }
+
+  private final class FailingOnce implements Scheduler {
+    private final Scheduler real;
+
+    FailingOnce(Scheduler real) {
+      this.real = real;
+    }
+
+    @Override
+    public Clock clock() {
+      return real.clock();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      real.execute(task);
+    }
+
+    @Override
+    public Cancellation repeat(Duration period, Runnable task) {
+      return real.repeat(period, task);
+    }
+
+    /** Fails the timer of the waiting call, and no renewal's, which a client would repeat. */
+    @Override
+    public Cancellation schedule(Duration delay, Runnable task) {
+      if (delay.compareTo(Duration.ofSeconds(1)) < 0 && failing.getAndSet(false)) {
+        throw new InternalError("thrown on purpose");
+      }
+      return real.schedule(delay, task);
+    }
+  }
+}

@@ -53,6 +53,9 @@ func withLock(name string, work func(ctx context.Context, token string) error) (
 	if grant.status != http.StatusOK {
 		return errors.New(grant.Error)
 	}
+	if time.Until(grant.deadline) <= 0 { // The process was paused while it waited.
+		return lost
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	deadline := grant.deadline

@@ -1,11 +1,13 @@
 package io.holdfast.recipes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Locks;
@@ -89,6 +91,36 @@ class AgentIT {
       agent.destroy();
       assertTrue(agent.waitFor(LONG.toSeconds(), TimeUnit.SECONDS));
       assertEquals(List.of(), node.store().bucket(Locks.BUCKET).keys(">").items());
+    }
+  }
+
+  @Test
+  void shouldStartNoWorkInAnExampleWhoseGrantHasExpired() throws Exception {
+    byte[] expired =
+        "{\"token\":\"1\",\"receipt\":\"r\",\"deadline_ms\":0,\"released\":false}".getBytes(UTF_8);
+    var agent = HttpServer.create(freeAddress(), 0);
+    agent.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, expired.length);
+          exchange.getResponseBody().write(expired);
+          exchange.close();
+        });
+    agent.start();
+    try {
+      for (String file : List.of("example.py", "example.go", "lock.mjs", "example.mjs")) {
+        Files.writeString(directory.resolve(file), sample(file, agent.getAddress()));
+      }
+      for (Process example :
+          List.of(
+              start("python3", "example.py"),
+              start("go", "run", "example.go"),
+              start("node", "example.mjs"))) {
+        assertEquals(List.of(), example.inputReader().lines().toList());
+        assertEquals(1, example.waitFor());
+      }
+    } finally {
+      agent.stop(0);
     }
   }
 

@@ -77,11 +77,17 @@ holdfast_archive_classes_in_background() {
   (holdfast_archive_classes </dev/null >"$holdfast_cache/holdfast-archive.log" 2>&1 9>&- &)
 }
 
+# The JVM does not check the body of an archive, so a power failure must not leave part of one.
+holdfast_sync() {
+  sync "$@" 2>/dev/null || true
+}
+
 holdfast_dump_archive() {
   "$holdfast_java" -XX:+UseG1GC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" \
     -XX:SharedArchiveFile="$holdfast_archive.new" -cp "$holdfast_class_path" || rm -f "$holdfast_archive.new"
   [ ! "$holdfast_jars_changed" -nt "$1/begun" ] || return 0 # The jars have changed meanwhile.
   if [ -s "$holdfast_archive.new" ]; then
+    holdfast_sync "$holdfast_archive.new"
     mv "$holdfast_archive.new" "$holdfast_archive"
   else
     : >"$holdfast_archive"

@@ -116,7 +116,8 @@ final class DirectoryLock implements AutoCloseable {
     if (unwritten != null) {
       return unwritten;
     }
-    return Files.exists(holder) ? Files.readString(holder) : "";
+    // The file is not synced, so it can hold any bytes after a power failure.
+    return Files.exists(holder) ? Files.readString(holder, StandardCharsets.ISO_8859_1) : "";
   }
 
   private static void note(Path holder) throws IOException {

@@ -103,6 +103,16 @@ class DataDirectoryTest {
     assertTrue(openElsewhere().startsWith("opened"));
   }
 
+  @Test
+  void shouldOpenWithStrayBytesInTheHolderFile() throws Exception {
+    DataDirectory.open(root, IDENTITY).close();
+    Files.write(root.resolve("holder"), new byte[] {-1, -1, 0, -61});
+
+    try (var directory = DataDirectory.open(root, IDENTITY)) {
+      assertEquals(IDENTITY, directory.identity());
+    }
+  }
+
   private String openElsewhere() throws Exception {
     var process =
         ChildJvm.with().process(Opener.class, root.toString()).redirectErrorStream(true).start();

@@ -263,6 +263,19 @@ class LauncherIT {
   }
 
   @Test
+  void shouldRewriteAClassPathThatAPowerFailureHasEmptied() throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    Files.writeString(target.resolve("holdfast.classpath"), "");
+
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+
+    assertTrue(Files.readString(target.resolve("holdfast.classpath")).contains("kv-cli-1.2.3.jar"));
+  }
+
+  @Test
   void shouldBuildNoClassArchiveInASmallContainer() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
     Path shared = home.resolve("kv-cli/src/dist/libexec/launcher.bash");

@@ -257,13 +257,13 @@ final class ClusterDirectory implements AutoCloseable {
       for (String file : files) {
         String text = journal.getProperty(file);
         if (text.isEmpty()) {
-          Files.deleteIfExists(path(file));
+          PrivateFiles.delete(path(file));
         } else if (file.contains("/") == ofNodes) {
           PrivateFiles.replace(path(file), text);
         }
       }
     }
-    Files.delete(path(JOURNAL));
+    PrivateFiles.delete(path(JOURNAL));
     return Optional.of(
         new Report(
             journal.getProperty(NOTE + "request", ""),

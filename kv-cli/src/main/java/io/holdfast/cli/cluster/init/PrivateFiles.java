@@ -48,6 +48,17 @@ final class PrivateFiles {
       view.setPermissions(before.permissions());
     }
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectoryOf(file);
+  }
+
+  /** Deletes a file, if it exists, so that it cannot return after a power failure. */
+  static void delete(Path file) throws IOException {
+    if (Files.deleteIfExists(file)) {
+      syncDirectoryOf(file);
+    }
+  }
+
+  private static void syncDirectoryOf(Path file) throws IOException {
     if (isPosix(file)) {
       try (var directory = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
         directory.force(true);

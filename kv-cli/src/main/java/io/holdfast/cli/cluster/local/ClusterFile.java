@@ -1,8 +1,13 @@
 package io.holdfast.cli.cluster.local;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusterFile(List<NodePorts> nodes, boolean bootstrapped) {
   static final String NAME = "cluster.json";
+  static final String DRAFT = NAME + ".new";
 
   ClusterFile {
     nodes = List.copyOf(nodes);
@@ -72,14 +78,15 @@ record ClusterFile(List<NodePorts> nodes, boolean bootstrapped) {
     return error;
   }
 
-  /** Replaces the file atomically. */
+  /** Replaces the file atomically and durably. */
   void write(Path directory) throws IOException {
     var fields =
         Fields.of("begun", bootstrapped)
             .and("nodes", nodes.stream().map(ClusterFile::fields).toList());
-    Path draft = directory.resolve(NAME + ".new");
-    Files.writeString(draft, JSON.std.asString(fields) + "\n");
+    Path draft = directory.resolve(DRAFT);
+    Files.writeString(draft, JSON.std.asString(fields) + "\n", CREATE, TRUNCATE_EXISTING, SYNC);
     Files.move(draft, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    Disk.real().syncFolder(directory.toAbsolutePath());
   }
 
   private static Map<String, Object> fields(NodePorts node) {

@@ -103,7 +103,9 @@ final class LocalCluster implements AutoCloseable {
     try (Stream<Path> found = Files.list(directory)) {
       if (found.anyMatch(
           each ->
-              !each.endsWith(LOCK) && !DesktopFiles.matches(String.valueOf(each.getFileName())))) {
+              !each.endsWith(LOCK)
+                  && !each.endsWith(ClusterFile.DRAFT)
+                  && !DesktopFiles.matches(String.valueOf(each.getFileName())))) {
         throw new InvalidArgumentException(
             directory + " has other files in it: create the cluster in a new or empty directory");
       }

@@ -50,7 +50,7 @@ final class LocalNode {
 
   /** Returns the node's process if it is running. */
   Optional<ProcessHandle> running() throws IOException {
-    return pid.running();
+    return pid.running(ports);
   }
 
   /**

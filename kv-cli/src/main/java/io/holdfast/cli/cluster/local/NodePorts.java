@@ -86,6 +86,15 @@ record NodePorts(String name, int clients, int peers, int http) {
     checkOne(" for HTTP endpoints of " + name, http, remedy);
   }
 
+  boolean areFree() throws IOException {
+    try {
+      check("");
+      return true;
+    } catch (LocalFaultException inUse) {
+      return false;
+    }
+  }
+
   private static void checkOne(String purpose, int port, String remedy) throws IOException {
     try {
       new ListenAddress(purpose, HOST, new InetSocketAddress(loopback(), port)).check();

@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster.local;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,8 +20,12 @@ record PidFile(Path path) {
     Files.writeString(path, process.pid() + " " + started + "\n");
   }
 
-  /** Returns the recorded process if it is still running. */
-  Optional<ProcessHandle> running() throws IOException {
+  /**
+   * Returns the recorded process if it is still running.
+   *
+   * @param ports the node's ports, which tell whether it runs if the file is damaged
+   */
+  Optional<ProcessHandle> running(NodePorts ports) throws IOException {
     try {
       String[] parts = Files.readString(path).strip().split(" ", -1);
       var started = Instant.ofEpochMilli(Long.parseLong(parts[1]));
@@ -29,7 +34,11 @@ record PidFile(Path path) {
           .filter(process -> isSameStart(process, started));
     } catch (NoSuchFileException neverStarted) {
       return Optional.empty();
-    } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+    } catch (CharacterCodingException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
+      // The file is not synced, so a power failure can damage it.
+      if (ports.areFree()) {
+        return Optional.empty();
+      }
       throw new LocalFaultException(
           path + " is not a valid PID file: stop the node's process, then delete the file", e);
     }

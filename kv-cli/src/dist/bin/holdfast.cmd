@@ -11,7 +11,7 @@ for %%o in (%HOLDFAST_JAVA_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS%) do for 
 )
 set "holdfast_c2=-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500 -XX:Tier3InvokeNotifyFreqLog=7"
 set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %holdfast_c2% %holdfast_g1% -Xms36m -Dio.netty.leakDetection.level=disabled"
-set "HOLDFAST_JVM=%holdfast_serial% -Xmx256m -XX:TieredStopAtLevel=1"
+set "HOLDFAST_JVM=%holdfast_serial% -Xmx256m -XX:TieredStopAtLevel=1 -Xlog:gc+ergo=off -Xlog:stringdedup=off"
 if "%~1"=="server" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
 if "%~1"=="recover" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
 if "%~1"=="bench" set "HOLDFAST_JVM=%holdfast_g1% -Xms1g -Xmx1g"

@@ -197,6 +197,8 @@ holdfast_launch() {
   # The JVM refuses an initial heap above the maximum. These two variables override our -Xms, so the maximum has to grow.
   local holdfast_bytes holdfast_client_max=-Xmx256m
   ! holdfast_exceeds_client_heap "${HOLDFAST_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" || holdfast_client_max="-Xmx$holdfast_bytes"
+  # The JVM would warn on standard output of inherited options that do not suit a client's heap or collector.
+  local holdfast_quiet=(-Xlog:gc+ergo=off -Xlog:stringdedup=off)
   case "${1:-}" in
     server | recover) holdfast_options=("${holdfast_server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
@@ -204,15 +206,14 @@ holdfast_launch() {
     # Most of these commands exit before compiling would pay off. Java 17 maps archived objects only with G1.
     kv)
       holdfast_size_initial_heap 16
-      holdfast_options+=("$holdfast_g1" "$holdfast_initial" "$holdfast_client_max")
+      holdfast_options+=("$holdfast_g1" "$holdfast_initial" "$holdfast_client_max" "${holdfast_quiet[@]}")
       holdfast_options+=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData)
       ;;
     *)
-      holdfast_options+=("$holdfast_serial" "$holdfast_client_max" -XX:TieredStopAtLevel=1)
+      holdfast_options+=("$holdfast_serial" "$holdfast_client_max" -XX:TieredStopAtLevel=1 "${holdfast_quiet[@]}")
       if holdfast_exceeds_client_heap "$holdfast_user_options"; then
         holdfast_size_initial_heap 256
-        # The JVM would warn on standard output that an inherited -Xmn no longer fits.
-        holdfast_options+=("$holdfast_initial" -Xlog:gc+ergo=off)
+        holdfast_options+=("$holdfast_initial")
       fi
       ;;
   esac

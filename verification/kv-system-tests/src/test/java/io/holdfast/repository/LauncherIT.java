@@ -262,6 +262,25 @@ class LauncherIT {
     assertTrue(flags.contains("MaxHeapSize=" + (maxMib << 20) + " "), flags);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lock, -XX:+UseStringDeduplication",
+    "lock, -Xmx1g -Xmn512m",
+    "kv, -XX:+UseParallelGC -XX:+UseStringDeduplication"
+  })
+  void shouldPrintNoWarningOfInheritedOptionsOnStandardOutput(String command, String options)
+      throws Exception {
+    Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    script("jdk/bin/java", "'" + java + "' $HOLDFAST_JVM -version >" + notes);
+
+    assertEquals(0, launch(Map.of("JAVA_TOOL_OPTIONS", options), command).waitFor());
+
+    assertEquals("", Files.readString(notes));
+  }
+
   @Test
   void shouldRewriteAClassPathThatAPowerFailureHasEmptied() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");

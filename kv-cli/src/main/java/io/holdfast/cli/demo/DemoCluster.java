@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The demo's durable cluster, whose leader is killed during the run. */
 final class DemoCluster implements DemoStore {
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
-
   /** Long enough for reports of earlier grants to arrive, but shorter than an election. */
   private static final Duration REPORT_DELAY = Duration.ofMillis(100);
 
@@ -68,7 +66,7 @@ final class DemoCluster implements DemoStore {
   private Node start(String name, String port, String... more) throws IOException {
     Process started = launch(name, port, more);
     BufferedReader output = output(started);
-    String url = CliProcess.url(output, log(name));
+    String url = Progress.awaitUrl(started, output, log(name));
     if (console) {
       output
           .lines()
@@ -159,7 +157,7 @@ final class DemoCluster implements DemoStore {
   }
 
   private String awaitLeader(String other) throws InterruptedException {
-    long end = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
+    long end = System.nanoTime() + Progress.TIMEOUT.toNanos();
     try (var scheduler = ThreadScheduler.create("demo-cluster")) {
       while (System.nanoTime() < end) {
         for (var each : nodes.entrySet()) {
@@ -174,7 +172,7 @@ final class DemoCluster implements DemoStore {
       }
     }
     throw new DemoFailedException(
-        "the cluster elected no leader within " + DurationText.display(ELECTION_TIMEOUT));
+        "the cluster elected no leader within " + DurationText.display(Progress.TIMEOUT));
   }
 
   private static Optional<String> leader(Node node, ThreadScheduler scheduler)

@@ -5,7 +5,6 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.LogLevel;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -26,12 +25,6 @@ import picocli.CommandLine.Spec;
     },
     footer = "%nExits with 0 only if every check passes.")
 public final class DemoCommand implements Callable<Integer> {
-  /** Keeps the demo under one minute, including startup. */
-  private static final Duration MAX_DURATION = Duration.ofSeconds(57);
-
-  /** Keeps the cluster demo under 90 seconds, including startup. */
-  private static final Duration MAX_CLUSTER_DURATION = Duration.ofSeconds(80);
-
   @Spec private CommandSpec spec;
 
   @Option(
@@ -138,19 +131,11 @@ public final class DemoCommand implements Callable<Integer> {
       DemoStore store = nodes == 1 ? new DemoServer(place) : new DemoCluster(place, nodes, false);
       view.line(store.description());
       if (scheduler) {
-        var result = new SchedulerRun(place, store.url(), MAX_DURATION, view).run();
+        var result = new SchedulerRun(place, store.url(), view).run();
         view.checks(result.checks());
         return result.passed();
       }
-      DemoResult result =
-          new DemoRun(
-                  place,
-                  store,
-                  nodes == 1 ? MAX_DURATION : MAX_CLUSTER_DURATION,
-                  workers,
-                  rounds,
-                  view)
-              .run();
+      DemoResult result = new DemoRun(place, store, workers, rounds, view).run();
       view.result(result);
       return result.passed();
     }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the lock demo: starts workers, kills a worker and a server, and collects the results.
@@ -19,7 +18,7 @@ final class DemoRun {
   private final BlockingQueue<DemoEvent> events = new LinkedBlockingQueue<>();
   private final List<DemoWorker> workers = new ArrayList<>();
   private final DemoStore store;
-  private final Duration timeout;
+  private final Progress progress = new Progress();
   private final int total;
   private final long started = System.nanoTime();
 
@@ -47,20 +46,8 @@ final class DemoRun {
     }
   }
 
-  /**
-   * Creates a run.
-   *
-   * @param timeout the time after which the run fails
-   */
-  DemoRun(
-      ProcessWorkspace place,
-      DemoStore store,
-      Duration timeout,
-      int workerCount,
-      int rounds,
-      DemoView view) {
+  DemoRun(ProcessWorkspace place, DemoStore store, int workerCount, int rounds, DemoView view) {
     this.store = store;
-    this.timeout = timeout;
     this.place = place;
     this.view = view;
     this.total = workerCount * rounds;
@@ -76,19 +63,7 @@ final class DemoRun {
       one.start(place, store.url(), one == victim() ? one.rounds() / 4 : -1);
     }
     while (!workers.stream().allMatch(DemoWorker::complete)) {
-      long left = timeout.toNanos() - (System.nanoTime() - started);
-      DemoEvent event = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
-      if (event == null) {
-        throw new DemoFailedException(
-            "the demo timed out after "
-                + timeout.toSeconds()
-                + " s: "
-                + counted()
-                + " of "
-                + total
-                + " rounds");
-      }
-      handle(event);
+      handle(progress.next(events, counted() + " of " + total + " rounds"));
       if (!outage.open() && isCrashDue()) {
         crashStore();
       }
@@ -132,7 +107,10 @@ final class DemoRun {
   private void handle(DemoEvent.Reported reported) {
     switch (reported.report().kind()) {
       case GRANTED -> granted(reported);
-      case COUNTED -> reported.worker().count();
+      case COUNTED -> {
+        reported.worker().count();
+        progress.made();
+      }
       case FENCED -> fenced++;
       case LOST -> lost++;
       case HANGING -> {
@@ -189,6 +167,7 @@ final class DemoRun {
     long killedNanos = System.nanoTime();
     serverBackNanos = store.crashAndRestart(view);
     outage = new Outage(killedNanos, Duration.ZERO);
+    progress.made();
   }
 
   private long counted() {

@@ -63,7 +63,9 @@ final class DemoServer implements DemoStore {
     Path log = place.directory().resolve("server.log");
     String data = place.directory().resolve("data").toString();
     Process started = place.launch(CliProcess.server(log, List.of("--data", data, "--port", port)));
-    url = CliProcess.url(new BufferedReader(started.inputReader(StandardCharsets.UTF_8)), log);
+    url =
+        Progress.awaitUrl(
+            started, new BufferedReader(started.inputReader(StandardCharsets.UTF_8)), log);
     port = url.substring(url.lastIndexOf(':') + 1);
     return started;
   }

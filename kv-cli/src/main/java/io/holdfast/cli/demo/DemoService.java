@@ -6,7 +6,6 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.Scheduler;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * whose condition signals updates.
  */
 final class DemoService implements AutoCloseable {
-  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-
   private final KeyValueStore store;
   private final ConfigView view;
   private final ConfigValue<Integer> number;
@@ -44,7 +41,7 @@ final class DemoService implements AutoCloseable {
     this.number = view.value(key, 0);
     number.subscribe(this::onValue);
     number.onRejection(rejection -> signal());
-    view.ready(MAX_WAIT);
+    view.ready(Progress.TIMEOUT);
   }
 
   private void onValue(int value) {
@@ -79,7 +76,7 @@ final class DemoService implements AutoCloseable {
   }
 
   private boolean await(BooleanSupplier wanted) throws InterruptedException {
-    long left = MAX_WAIT.toNanos();
+    long left = Progress.TIMEOUT.toNanos();
     lock.lock();
     try {
       while (!wanted.getAsBoolean() && left > 0) {

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the scheduler demo: several processes share a job that is due every second, and the leader
@@ -34,20 +33,17 @@ final class SchedulerRun {
 
   private final ProcessWorkspace place;
   private final String url;
-  private final Duration timeout;
   private final DemoView view;
   private final BlockingQueue<ReportedRun> events = new LinkedBlockingQueue<>();
   private final Map<String, Process> fleet = new LinkedHashMap<>();
-  private final long began = System.nanoTime();
+  private final Progress progress = new Progress();
 
   /** A run and the process that reported it. */
   record ReportedRun(String by, Tick tick) {}
 
-  /** Creates a run that fails if it takes longer than {@code timeout}. */
-  SchedulerRun(ProcessWorkspace place, String url, Duration timeout, DemoView view) {
+  SchedulerRun(ProcessWorkspace place, String url, DemoView view) {
     this.place = place;
     this.url = url;
-    this.timeout = timeout;
     this.view = view;
   }
 
@@ -94,12 +90,8 @@ final class SchedulerRun {
 
   private void listen(List<ReportedRun> reported, int count) throws InterruptedException {
     for (int i = 0; i < count; i++) {
-      long left = timeout.toNanos() - (System.nanoTime() - began);
-      var next = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
-      if (next == null) {
-        throw new DemoFailedException(
-            "the demo timed out after " + timeout.toSeconds() + " s: " + reported.size() + " runs");
-      }
+      var next = progress.next(events, reported.size() + " runs");
+      progress.made();
       reported.add(next);
       view.line(next.tick().scheduled() + " was run by " + next.by());
     }

@@ -38,9 +38,6 @@ final class SettingsDemo {
   private static final String KEY = "limits.parallel";
   private static final int AFTERWARDS = 7;
 
-  /** Twice a view's maximum retry backoff. */
-  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(20);
-
   private final DemoServer server;
   private final DemoView view;
   private final Path copy;
@@ -101,7 +98,7 @@ final class SettingsDemo {
       long revision = settings.put(KEY, Integer.toString(number));
       good = number == GOOD ? revision : good;
       for (DemoService service : services) {
-        long seen = service.awaitValue(number);
+        long seen = all ? service.awaitValue(number) : 0;
         all &= seen != 0;
         times.recordValue(Math.max(0, seen - began) / 1000);
       }
@@ -124,7 +121,7 @@ final class SettingsDemo {
     settings.put(KEY, "many");
     boolean kept = true;
     for (DemoService service : services) {
-      kept &= service.awaitRejection() && service.value() == LAST;
+      kept = kept && service.awaitRejection() && service.value() == LAST;
     }
     view.line("wrote an invalid value: " + services.get(0).rejection());
     checks.put("every service rejected the invalid value and kept the previous one", kept);
@@ -133,7 +130,7 @@ final class SettingsDemo {
     ConfigWriter.on(settings).rollBack(good);
     boolean back = true;
     for (DemoService service : services) {
-      back &= service.awaitValue(GOOD) != 0;
+      back = back && service.awaitValue(GOOD) != 0;
     }
     view.line(
         "rolled back to revision "
@@ -167,7 +164,7 @@ final class SettingsDemo {
       try (var store = connect(threads)) {
         store.bucket("settings").put(KEY, Integer.toString(AFTERWARDS));
       }
-      boolean reported = caughtUp.await(RECONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      boolean reported = caughtUp.await(Progress.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       checks.put("that service caught up when the server returned", reported);
     }
   }

@@ -100,6 +100,33 @@ class DemoIT {
     assertFalse(shown.contains("\tat "), shown);
   }
 
+  @Test
+  @Tag("soak")
+  @Timeout(value = 4, unit = TimeUnit.MINUTES)
+  void shouldFailOnlyOnceItMakesNoProgress(@TempDir Path temporary) throws Exception {
+    var command = new ArrayList<>(ServerProcess.command("demo", "--rounds", "100000"));
+    command.add(1, "-Djava.io.tmpdir=" + temporary);
+    Path output = temporary.resolve("output");
+    Process demo =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertFalse(demo.waitFor(65, TimeUnit.SECONDS), Files.readString(output));
+      for (ProcessHandle child : demo.children().toList()) {
+        new ProcessBuilder("kill", "-STOP", "" + child.pid()).start().waitFor();
+      }
+
+      assertEquals(1, demo.waitFor());
+      assertTrue(
+          Files.readString(output).contains("60 s without progress"), Files.readString(output));
+    } finally {
+      demo.descendants().forEach(ProcessHandle::destroyForcibly);
+      demo.destroyForcibly();
+    }
+  }
+
   /** Returns the output of the demo, which must succeed. */
   private static String passes(String... arguments) throws Exception {
     Process demo =

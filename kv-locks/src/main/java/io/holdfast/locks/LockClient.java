@@ -3,21 +3,15 @@ package io.holdfast.locks;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
-import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.internal.barrier.CountedLatch;
 import io.holdfast.locks.internal.barrier.LeasedBarrier;
 import io.holdfast.locks.internal.barrier.NamedBarrier;
 import io.holdfast.locks.internal.barrier.NamedLatch;
 import io.holdfast.locks.internal.hold.ClosingClient;
-import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.locks.internal.hold.Eviction;
-import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.KeptLocks;
@@ -40,43 +34,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the lock recipes of one client and manages its shutdown. Mutable state is confined to the
- * session's mailbox.
+ * Creates the lock recipes of one client, which {@link ClientShutdown} closes. Mutable state is
+ * confined to the session's mailbox.
  */
 final class LockClient implements Locks, ClosingClient {
   private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
   private final HoldRegistry holds;
-  private final Runnable afterClose;
-
-  /** Completed in the mailbox when closing begins, with the holds that remain. */
-  private final CompletableFuture<DrainReport> remaining = new CompletableFuture<>();
-
-  /** Completed when the leases are deleted or left to expire. */
-  private final CompletableFuture<Void> leasesEnded = new CompletableFuture<>();
-
-  /** Completed with those holds when closing has ended. */
-  private final CompletableFuture<DrainReport> closed = new CompletableFuture<>();
-
-  private final AtomicReference<@Nullable ShutdownDrain> onShutdown = new AtomicReference<>();
-
+  private final ClientShutdown shutdown;
   private final Set<HolderWatch> observations = new LinkedHashSet<>();
-
-  /** Set by the first call of {@link #close}, and completed when that has waited for the tasks. */
-  private final AtomicReference<@Nullable CompletableFuture<Void>> firstClose =
-      new AtomicReference<>();
-
-  private boolean closing;
 
   /**
    * Creates a client.
@@ -86,7 +57,7 @@ final class LockClient implements Locks, ClosingClient {
   LockClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
     this.session = new Session(store, options);
     this.holds = new HoldRegistry(session);
-    this.afterClose = afterClose;
+    this.shutdown = new ClientShutdown(holds, this::closeObservations, afterClose);
     if (session.isPlain()) {
       log.info(
           "Store '{}' supports only mutexes, without strict FIFO order; see docs/reference/locks.md",
@@ -233,7 +204,7 @@ final class LockClient implements Locks, ClosingClient {
     var observation = new HolderWatch(session, LockKeys.of(name), observer, observations::remove);
     session.post(
         () -> {
-          if (!closing) {
+          if (!shutdown.isClosing()) {
             observations.add(observation);
             observation.open();
           } else {
@@ -241,6 +212,10 @@ final class LockClient implements Locks, ClosingClient {
           }
         });
     return observation;
+  }
+
+  private void closeObservations() {
+    List.copyOf(observations).forEach(HolderWatch::close);
   }
 
   @Override
@@ -251,140 +226,26 @@ final class LockClient implements Locks, ClosingClient {
 
   @Override
   public CompletableFuture<DrainReport> drainAsync(Duration longest) {
-    checkNotNegative(longest);
-    session.post(
-        () -> {
-          var unused =
-              remaining.thenRun(
-                  () -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
-          holds.whenEmpty(this::end);
-          session.calls.close();
-          if (holds.all().isEmpty()) {
-            end();
-          } else {
-            session.after(longest, this::end);
-          }
-        });
-    return session.context.around(closed.copy());
+    return shutdown.drainAsync(longest);
   }
 
   @Override
   public DrainReport drainBounded(Duration longest) throws InterruptedException {
-    var unused = drainAsync(longest);
-    try {
-      // The close timeout may be zero, but even a healthy scheduler needs some time.
-      Duration limit =
-          Session.clamp(longest).plus(Session.clamp(session.options.closeTimeout())).plusSeconds(1);
-      remaining.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException | ExecutionException e) {
-      log.debug("The timer of the drain did not fire; its scheduler may be closed", e);
-    }
-    if (!awaitClosed()) {
-      holds.kept().report();
-    }
-    if (!remaining.isDone()) {
-      throw new UnavailableException(
-          "cannot drain the locks: their scheduler runs no tasks; drain on another thread, and close the scheduler afterwards");
-    }
-    return remaining.join();
-  }
-
-  private static void checkNotNegative(Duration longest) {
-    if (longest.isNegative()) {
-      throw new InvalidArgumentException(
-          "drain timeout must be zero or more, got " + DurationText.of(longest));
-    }
+    return shutdown.drainBounded(longest);
   }
 
   @Override
   public void drainOnShutdown(Duration longest) {
-    checkNotNegative(longest);
-    var hook = new ShutdownDrain(this, Session.clamp(longest), session.options.closeTimeout());
-    var before = onShutdown.getAndSet(hook);
-    if (before != null) {
-      before.unregister();
-    }
-    hook.register();
-    // The client may have closed, or the hook been replaced, before it was registered.
-    if (closed.isDone() || onShutdown.get() != hook) {
-      hook.unregister();
-    }
+    shutdown.drainOnShutdown(this, longest);
   }
 
   @Override
   public CompletableFuture<Void> closeAsync() {
-    session.post(this::end);
-    return session.context.around(closed.thenAccept(left -> {}));
-  }
-
-  /** Ends all calls, observations and leases. Idempotent. */
-  private void end() {
-    if (!closing) {
-      closing = true;
-      var left = holds.all().stream().map(held -> new DrainReport.Left(held.name(), held.token()));
-      var report = new DrainReport(left.toList());
-      remaining.complete(report);
-      session.calls.close();
-      List.copyOf(observations).forEach(HolderWatch::close);
-      var unusedEnd = leasesEnded.thenRun(() -> session.post(() -> ended(report)));
-      var unused = holds.closeLeases().whenComplete((nothing, error) -> leasesEnded.complete(null));
-    }
-  }
-
-  private void ended(DrainReport report) {
-    holds.all().forEach(HeldLock::onClientClosed);
-    answer(() -> closed(report));
-  }
-
-  private void closed(DrainReport report) {
-    var waiting = firstClose.get();
-    if (waiting == null || waiting.isDone()) {
-      holds.kept().report();
-    }
-    closed.complete(report);
-    session.futures.end();
-    var hook = onShutdown.get();
-    if (hook != null) {
-      hook.unregister();
-    }
-    afterClose.run();
+    return shutdown.closeAsync();
   }
 
   @Override
   public void close() {
-    var own = new CompletableFuture<Void>();
-    var earlier = firstClose.compareAndExchange(null, own);
-    Duration timeout = Session.clamp(session.options.closeTimeout());
-    long startNanos = session.clock.nanos();
-    try {
-      // A later call from a task does not wait, or two tasks could wait for each other.
-      if (awaitClosed() && (earlier == null || !holds.kept().needsCurrentThread())) {
-        Duration left = timeout.minusNanos(session.clock.nanos() - startNanos);
-        holds.kept().await(left, earlier == null ? own : earlier);
-      }
-    } finally {
-      own.complete(null);
-      if (earlier == null) {
-        holds.kept().report();
-      }
-    }
-  }
-
-  /** Closes the client, and returns whether that has ended within the close timeout. */
-  private boolean awaitClosed() {
-    try {
-      Closing.await(this::closeAsync, session.options.closeTimeout());
-      return true;
-    } catch (TimeoutException e) {
-      log.warn("Timed out deleting the lease; it will expire after its TTL");
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("unexpected failure while closing the lock client", e);
-    }
-  }
-
-  /** Completes a caller's future outside the mailbox. */
-  private void answer(Runnable completion) {
-    session.runOutside(completion);
+    shutdown.close();
   }
 }

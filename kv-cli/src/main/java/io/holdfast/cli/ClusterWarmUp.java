@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.PortOffsets;
 import io.holdfast.kv.internal.DaemonThreads;
 import java.io.IOException;
 import java.net.BindException;
@@ -16,7 +17,6 @@ final class ClusterWarmUp {
   private static final String HOST = "127.0.0.1";
   private static final int NODES = 3;
   private static final int ATTEMPTS = 60;
-  private static final int PEER_PORT_OFFSET = 2000;
 
   private final Path directory;
   private final List<String> addresses = new ArrayList<>();
@@ -55,7 +55,7 @@ final class ClusterWarmUp {
     for (int port = first; addresses.size() < NODES; port++) {
       try {
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-        new ServerSocket(port + PEER_PORT_OFFSET, 1, InetAddress.getLoopbackAddress()).close();
+        new ServerSocket(port + PortOffsets.PEER, 1, InetAddress.getLoopbackAddress()).close();
         addresses.add(HOST + ":" + port);
       } catch (BindException taken) {
         if (port - first >= ATTEMPTS) {

@@ -47,14 +47,14 @@ final class MonitoringServer {
 
   /** Opens the port before the store, so that a liveness probe does not end a long replay. */
   static HttpEndpoint bind(
-      InetAddress host, int port, Liveness liveness, @Nullable Supplier<ServerTls> tls) {
+      InetAddress host, int port, LivenessPage liveness, @Nullable Supplier<ServerTls> tls) {
     return HttpEndpoint.bind(host, port, LIFETIME, liveness.startupPages(), tls);
   }
 
   /** Starts the server, which closes {@code owned} when it stops. */
   static MonitoringServer start(
       HttpEndpoint endpoint,
-      Liveness liveness,
+      LivenessPage liveness,
       MonitoringEndpoints pages,
       boolean insecure,
       boolean exposeMetrics,

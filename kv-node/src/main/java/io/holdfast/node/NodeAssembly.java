@@ -53,7 +53,7 @@ final class NodeAssembly {
   private static final Duration NAME_TIMEOUT = Duration.ofMinutes(1);
 
   private final NodeSettings settings;
-  private final Liveness liveness = new Liveness();
+  private final LivenessPage liveness = new LivenessPage();
   private final Consumer<Throwable> onFatal;
   private final OpenedStorage storage = new OpenedStorage();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();

@@ -1,5 +1,6 @@
 package io.holdfast.cli.cluster.init;
 
+import io.holdfast.cli.support.PortOffsets;
 import io.holdfast.kv.InvalidArgumentException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A node's name, host and client port. The other ports follow from that one. */
 record NodeAddress(String name, String host, int port) {
   private static final int DEFAULT_PORT = 4222;
-  private static final int PEER_OFFSET = 2000;
-  private static final int HTTP_OFFSET = 4000;
-  private static final int MAX_PORT = 65_535 - HTTP_OFFSET;
+  private static final int MAX_PORT = 65_535 - PortOffsets.HTTP;
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
   private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
   private static final Pattern FORM =
@@ -63,7 +62,7 @@ record NodeAddress(String name, String host, int port) {
 
   /** Returns the node with this entry in a generated member list. */
   static NodeAddress ofPeer(String name, InetSocketAddress peer) {
-    return new NodeAddress(name, peer.getHostString(), peer.getPort() - PEER_OFFSET);
+    return new NodeAddress(name, peer.getHostString(), peer.getPort() - PortOffsets.PEER);
   }
 
   private List<String> addresses() {
@@ -105,11 +104,11 @@ record NodeAddress(String name, String host, int port) {
   }
 
   String peer() {
-    return at(port + PEER_OFFSET);
+    return at(port + PortOffsets.PEER);
   }
 
   int httpPort() {
-    return port + HTTP_OFFSET;
+    return port + PortOffsets.HTTP;
   }
 
   private String at(int number) {

@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster.local;
 
 import io.holdfast.bench.process.FreePorts;
+import io.holdfast.cli.support.PortOffsets;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.ListenAddress;
 import java.io.IOException;
@@ -21,14 +22,9 @@ record NodePorts(String name, int clients, int peers, int http) {
   /** The loopback address, matching the server's default. */
   static final String HOST = "127.0.0.1";
 
-  /** The offsets match the default NATS ports: 4222, 6222 and 8222. */
-  static final int PEER_PORT_OFFSET = 2000;
-
-  private static final int HTTP_PORT_OFFSET = 4000;
-
   /** Returns the highest first client port that leaves room for {@code count} nodes. */
   static int largestFirst(int count) {
-    return 65_535 - HTTP_PORT_OFFSET - (count - 1);
+    return 65_535 - PortOffsets.HTTP - (count - 1);
   }
 
   /** Assigns consecutive client ports from {@code first} to nodes n1, n2 and so on. */
@@ -37,7 +33,7 @@ record NodePorts(String name, int clients, int peers, int http) {
     for (int i = 0; i < count; i++) {
       int clients = first + i;
       all.add(
-          new NodePorts(name(i), clients, clients + PEER_PORT_OFFSET, clients + HTTP_PORT_OFFSET));
+          new NodePorts(name(i), clients, clients + PortOffsets.PEER, clients + PortOffsets.HTTP));
     }
     return all;
   }

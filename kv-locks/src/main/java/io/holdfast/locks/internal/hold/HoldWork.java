@@ -25,8 +25,14 @@ public final class HoldWork {
     SUPERVISED
   }
 
-  /** Completes with true when the work has stopped, or with false if that will never be known. */
-  final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+  /** How the work has ended. */
+  enum Outcome {
+    STOPPED,
+    /** Its stage was cancelled, so it may run on, and its end will never be known. */
+    UNKNOWN
+  }
+
+  final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
   private final Hold hold;
   private volatile Kind kind = Kind.NONE;
@@ -80,18 +86,18 @@ public final class HoldWork {
     if (error != null
         && Waiting.causeOf(error) instanceof CancellationException
         && hold.state() instanceof HoldState.Lost) {
-      stopped.complete(false);
+      outcome.complete(Outcome.UNKNOWN);
     }
   }
 
   /** Makes the hold a plain handle again, unless its stage was cancelled. */
   public void end() {
-    stopped.complete(true);
+    outcome.complete(Outcome.STOPPED);
   }
 
   /** Returns whether work has begun, and is not known to have stopped. */
   synchronized boolean isRunning() {
-    return kind != Kind.NONE && !stopped.getNow(false);
+    return kind != Kind.NONE && outcome.getNow(Outcome.UNKNOWN) != Outcome.STOPPED;
   }
 
   boolean isTask() {

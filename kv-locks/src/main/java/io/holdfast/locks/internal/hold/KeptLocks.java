@@ -57,8 +57,9 @@ public final class KeptLocks {
       held.lease().abandon();
       counts.merge(held.lease(), 1, Integer::sum);
       var handOver =
-          held.work.stopped.thenComposeAsync(
-              stopped -> stopped ? handOver(held) : DONE, session::postUrgent);
+          held.work.outcome.thenComposeAsync(
+              outcome -> outcome == HoldWork.Outcome.STOPPED ? handOver(held) : DONE,
+              session::postUrgent);
       if (held.work.isTask()) {
         handOvers.put(held, handOver);
         ExpiringHolds.add(held.owner().key());

@@ -81,7 +81,7 @@ final class OwnedEntry implements HoldEntry {
   }
 
   private void release(Consumer<ReleaseOutcome> done, Consumer<Throwable> refused) {
-    new Release(
+    new HoldRelease(
             session,
             keys,
             entry.record().attempt(),
@@ -107,7 +107,7 @@ final class OwnedEntry implements HoldEntry {
       session.afterUnlessClosed(span.remainingMinimum(), this::wake);
     } else if (resting
         && !span.remainingMinimum().isZero()
-        && !Release.wentSince(lease.term().ended())) {
+        && !HoldRelease.wentSince(lease.term().ended())) {
       // Had an unacknowledged write been applied, its entry would still exist.
       done.accept(ReleaseOutcome.LOST);
     } else {

@@ -13,7 +13,7 @@
  *   <li>{@code LeasedAttempt}, which waits for the session's lease;
  *   <li>{@code mutex.MutexAttempt}, which takes the lock, or stores a ticket and waits;
  *   <li>{@code QueuedAttempt}, its superclass, which cancels and cleans up;
- *   <li>{@code HeldLock}, the caller's handle, which {@code Release} ends.
+ *   <li>{@code HeldLock}, the caller's handle, which {@code HoldRelease} ends.
  * </ol>
  */
 @NullMarked

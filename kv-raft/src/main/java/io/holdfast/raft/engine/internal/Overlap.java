@@ -4,23 +4,23 @@ import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 
 /**
- * Decides whether the replication of a batch, a round, should start before the earlier ones have
- * ended. That pays only while rounds wait for the network. If processors or disks are the limit,
- * fewer and larger rounds are faster. No guarantee depends on the answer. Not thread-safe.
+ * Decides whether the replication of a batch should start before the earlier ones have ended. That
+ * pays only while batches wait for the network. If processors or disks are the limit, fewer and
+ * larger batches are faster. No guarantee depends on the answer. Not thread-safe.
  */
 public final class Overlap {
-  /** The maximum number of rounds in flight. */
-  public static final int MAX_ROUNDS = 16;
+  /** The maximum number of batches in flight. */
+  public static final int MAX_BATCHES = 16;
 
   private static final long MIN_WAIT_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** Busy processors also make a round wait, but in proportion to the requests. */
+  /** Busy processors also make a batch wait, but in proportion to the requests. */
   private static final long NANOS_PER_REQUEST = 200_000;
 
-  /** A round carries at least this fraction of what is in flight, which spreads rounds evenly. */
+  /** A batch carries at least this fraction of what is in flight, which spreads batches evenly. */
   private static final int FRACTION = 8;
 
-  /** Rounds overlap while about four in five wait for the network. */
+  /** Batches overlap while about four in five wait for the network. */
   private static final int MISS_COST = 4;
 
   private static final int MAX_SCORE = 16;
@@ -31,7 +31,7 @@ public final class Overlap {
   private int score;
   private long overlaps;
 
-  /** Records that a round has started before an earlier one ended. */
+  /** Records that a batch has started before an earlier one ended. */
   public void occurred() {
     if (++overlaps % OVERLAPS_PER_LOG_LINE == 0) {
       logger.debug("Overlapped {} more batches", OVERLAPS_PER_LOG_LINE);
@@ -39,9 +39,9 @@ public final class Overlap {
   }
 
   /**
-   * Records a round that waited {@code diskNanos} for this node's disk, and then for peers.
+   * Records a batch that waited {@code diskNanos} for this node's disk, and then for peers.
    *
-   * @param inFlight the requests of this round and of those that overlap it
+   * @param inFlight the requests of this batch and of those that overlap it
    */
   public void ended(int inFlight, long diskNanos, long peerNanos) {
     boolean distant =
@@ -50,7 +50,7 @@ public final class Overlap {
   }
 
   /** Returns whether {@code queued} requests should follow those {@code inFlight} at once. */
-  public boolean pays(int rounds, int inFlight, int queued) {
-    return score > MAX_SCORE / 2 && rounds < MAX_ROUNDS && (long) queued * FRACTION >= inFlight;
+  public boolean pays(int batches, int inFlight, int queued) {
+    return score > MAX_SCORE / 2 && batches < MAX_BATCHES && (long) queued * FRACTION >= inFlight;
   }
 }

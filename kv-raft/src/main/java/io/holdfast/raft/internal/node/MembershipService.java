@@ -28,7 +28,7 @@ public final class MembershipService implements AutoCloseable {
   private final LogContext spec;
   private final NodeIdentity place;
   private final Cluster cluster;
-  private final ServerMessages messages;
+  private final ServerRelay messages;
   private final PeerPort port;
   private final TwinCheck twins;
   private final Repeating poller;
@@ -47,7 +47,7 @@ public final class MembershipService implements AutoCloseable {
             place.book(),
             log,
             place.own());
-    this.messages = new ServerMessages(place, log, cluster);
+    this.messages = new ServerRelay(place, log, cluster);
     place.comparison().attach(log);
     this.port = Objects.requireNonNull(spec.port());
     this.storedHere = isListedHere(place.book().roster());
@@ -82,7 +82,7 @@ public final class MembershipService implements AutoCloseable {
     return place.book().roster().nodes().size();
   }
 
-  public ServerMessages messages() {
+  public ServerRelay messages() {
     return messages;
   }
 

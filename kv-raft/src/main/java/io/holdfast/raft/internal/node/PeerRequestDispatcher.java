@@ -18,7 +18,7 @@ public record PeerRequestDispatcher(
   public void asked(byte[] request, Consumer<byte[]> answer) {
     if (cluster != null && PeerQuestion.is(request)) {
       cluster.answer(request, answer);
-    } else if (cluster != null && ServerMessages.is(request)) {
+    } else if (cluster != null && ServerRelay.is(request)) {
       cluster.messages().answer(request, answer);
     } else if (StateHashRequest.is(request)) {
       answer.accept(comparison.answer(StateHashRequest.read(request)).encode());

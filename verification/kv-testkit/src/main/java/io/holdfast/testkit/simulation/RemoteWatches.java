@@ -14,7 +14,7 @@ final class RemoteWatches {
   final SimulatedServer server;
   final Link link;
   final Trace trace;
-  private final Set<RemoteWatch> open = new LinkedHashSet<>();
+  private final Set<SimulatedWatch> open = new LinkedHashSet<>();
   private boolean closed;
 
   RemoteWatches(ClientScheduler client, SimulatedServer server, Link link, Trace trace) {
@@ -25,7 +25,7 @@ final class RemoteWatches {
   }
 
   Watch open(String bucket, WatchOptions options, WatchListener listener) {
-    var watch = new RemoteWatch(this, bucket, options, listener);
+    var watch = new SimulatedWatch(this, bucket, options, listener);
     if (closed) {
       watch.end(clientClosed());
     } else {
@@ -35,7 +35,7 @@ final class RemoteWatches {
     return watch;
   }
 
-  void forget(RemoteWatch watch) {
+  void forget(SimulatedWatch watch) {
     open.remove(watch);
   }
 

@@ -21,7 +21,7 @@ final class WatchFeed implements WatchListener {
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(100);
 
   private final RemoteWatches watches;
-  private final RemoteWatch target;
+  private final SimulatedWatch target;
   private final String bucket;
   private final WatchOptions options;
   private final Link link;
@@ -31,7 +31,7 @@ final class WatchFeed implements WatchListener {
   private boolean gap;
   private @Nullable Watch source;
 
-  WatchFeed(RemoteWatches watches, RemoteWatch target, String bucket, WatchOptions options) {
+  WatchFeed(RemoteWatches watches, SimulatedWatch target, String bucket, WatchOptions options) {
     this.watches = watches;
     this.target = target;
     this.bucket = bucket;

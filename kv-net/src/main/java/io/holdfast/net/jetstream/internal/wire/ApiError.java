@@ -16,6 +16,9 @@ import java.util.Map;
  * stack trace, because it reports a failed request and not a bug.
  */
 public final class ApiError extends RuntimeException {
+  /** The NATS error code for a failure that has no more specific one. */
+  static final int TEMPORARILY_UNAVAILABLE = 10008;
+
   private static final long serialVersionUID = 1;
 
   /** The maximum description length, in characters. */
@@ -89,7 +92,8 @@ public final class ApiError extends RuntimeException {
     if (cause instanceof IndeterminateException) {
       return new ApiError(504, 20009, "outcome unknown, the write may have been applied: " + text);
     }
-    return new ApiError(503, 10008, "JetStream system temporarily unavailable: " + text);
+    return new ApiError(
+        503, TEMPORARILY_UNAVAILABLE, "JetStream system temporarily unavailable: " + text);
   }
 
   public static ApiError badRequest(String detail) {

@@ -117,7 +117,7 @@ public final class ApiService implements RequestService {
   private void fail(Route route, Reply reply, Throwable failure) {
     counts.error();
     ApiError error = ApiError.of(failure);
-    if (error.errCode() == 10008) {
+    if (error.errCode() == ApiError.TEMPORARILY_UNAVAILABLE) {
       log.warn("API request {} failed: {}", route.verb(), error.description());
     }
     reply.send(error(route.type(), error));

@@ -67,7 +67,7 @@ public final class ClusterView {
     if (!isUpgraded()) {
       throw new ApiError(
           503,
-          10008,
+          ApiError.TEMPORARILY_UNAVAILABLE,
           feature
               + " requires that every node runs this release: finish the upgrade, or retry if the cluster has just started");
     }

@@ -17,7 +17,7 @@ record RecentRecords(List<LogRecord> records) {
   static final RecentRecords NONE = new RecentRecords(List.of());
 
   /** Covers a follower that is four round trips behind, even while batches overlap. */
-  private static final int MAX_RECORDS = 4 * Overlap.MAX_ROUNDS;
+  private static final int MAX_RECORDS = 4 * Overlap.MAX_BATCHES;
 
   private static final int MAX_RECORD_BYTES = 1 << 20;
   private static final int MAX_BYTES = 4 * MAX_RECORD_BYTES;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Releases a hold, retrying until the outcome is known or the lease ends. Confined to the session's
  * mailbox.
  */
-final class Release {
+final class HoldRelease {
   private final Session session;
   private final HoldKeys keys;
   private final String attempt;
@@ -48,7 +48,7 @@ final class Release {
    *     revision
    * @param ended supplies why the lease ended, or null while it is alive
    */
-  Release(
+  HoldRelease(
       Session session,
       HoldKeys keys,
       String attempt,
@@ -69,7 +69,7 @@ final class Release {
   }
 
   /** Replaces the release operation. The supplier is called before each attempt. */
-  Release by(Supplier<Operation> otherStep) {
+  HoldRelease by(Supplier<Operation> otherStep) {
     step = otherStep;
     return this;
   }
@@ -78,7 +78,7 @@ final class Release {
    * Sets the callback for errors that are not transient. Retries continue, because nothing else
    * frees the lock while the lease is alive.
    */
-  Release whenRefused(Consumer<Throwable> told) {
+  HoldRelease whenRefused(Consumer<Throwable> told) {
     refused = told;
     return this;
   }

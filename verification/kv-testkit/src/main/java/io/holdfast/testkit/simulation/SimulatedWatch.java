@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The client side of a watch. It resumes from its last revision after a disconnect and drops
  * duplicates (guarantee G21). Confined to the simulation thread.
  */
-final class RemoteWatch implements Watch {
+final class SimulatedWatch implements Watch {
   private final RemoteWatches watches;
   private final String bucket;
   private final WatchOptions options;
@@ -27,7 +27,8 @@ final class RemoteWatch implements Watch {
   private boolean closed;
   private @Nullable WatchFeed feed;
 
-  RemoteWatch(RemoteWatches watches, String bucket, WatchOptions options, WatchListener listener) {
+  SimulatedWatch(
+      RemoteWatches watches, String bucket, WatchOptions options, WatchListener listener) {
     this.watches = watches;
     this.bucket = bucket;
     this.options = options;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Carries the requests between the nodes' servers. Both directions begin with {@link #MARK}; an
  * empty response is a failure.
  */
-public final class ServerMessages implements ClusterLink {
+public final class ServerRelay implements ClusterLink {
   private static final byte MARK = PeerLink.SERVER_MESSAGE;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -33,7 +33,7 @@ public final class ServerMessages implements ClusterLink {
   private final ClusterComparison comparison;
   private volatile @Nullable Function<byte[], CompletionStage<byte[]>> handler;
 
-  ServerMessages(NodeIdentity place, ClusterLog log, ClusterControl control) {
+  ServerRelay(NodeIdentity place, ClusterLog log, ClusterControl control) {
     this.book = place.book();
     this.comparison = place.comparison();
     this.log = log;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Answers {@code /healthz} from before the store opens until it fails for good. Thread-safe. */
-final class Liveness implements Page {
+final class LivenessPage implements Page {
   private volatile boolean failed;
 
   void fail() {

@@ -71,7 +71,7 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
    * @return a copy with this setting
    * @deprecated Use {@link #maxRejections(int)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public Audience mostRefusals(int max) {
     return maxRejections(max);
@@ -88,7 +88,7 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
    * @return the number of rejections to tolerate
    * @deprecated Use {@link #maxRejections()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @Override
   public int mostRefusals() {
     return mostRefusals;

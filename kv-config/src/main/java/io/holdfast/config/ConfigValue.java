@@ -75,7 +75,7 @@ public interface ConfigValue<T> {
    * @return a subscription that removes the consumer when closed
    * @deprecated Use {@link #subscribe}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   Subscription use(Consumer<? super T> consumer);
 
   /**

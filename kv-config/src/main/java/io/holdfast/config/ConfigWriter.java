@@ -77,7 +77,7 @@ public final class ConfigWriter {
    * @return a stage with a snapshot of the latest revision
    * @deprecated Use {@link #snapshotAsync}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public CompletionStage<ConfigSnapshot> nowAsync() {
     return snapshotAsync();
@@ -100,7 +100,7 @@ public final class ConfigWriter {
    * @throws InterruptedException if interrupted while waiting
    * @deprecated Use {@link #snapshot}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public ConfigSnapshot now() throws InterruptedException {
     return snapshot();

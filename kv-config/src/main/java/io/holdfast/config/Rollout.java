@@ -142,7 +142,7 @@ public final class Rollout {
    * @return a stage with the updated change
    * @deprecated Use {@link #updateAudienceAsync}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public CompletionStage<StagedChange> showAsync(Audience audience) {
     return updateAudienceAsync(audience);
@@ -167,7 +167,7 @@ public final class Rollout {
    * @throws InterruptedException if interrupted while waiting
    * @deprecated Use {@link #updateAudience}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public StagedChange show(Audience audience) throws InterruptedException {
     return updateAudience(audience);

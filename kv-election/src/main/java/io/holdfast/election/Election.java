@@ -76,7 +76,7 @@ public interface Election {
    * @return the candidacy, which lasts until it or its client is closed
    * @deprecated Use {@link #startCandidacy}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   Candidacy stand(Bytes value, TermListener listener);
 
   /**

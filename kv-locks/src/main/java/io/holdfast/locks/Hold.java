@@ -74,7 +74,7 @@ public interface Hold extends AutoCloseable {
    *     milliseconds
    * @deprecated Use {@link #limitTimeout}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   default Duration clamp(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new InvalidArgumentException(
@@ -108,7 +108,7 @@ public interface Hold extends AutoCloseable {
    * @throws InterruptedException if interrupted while waiting
    * @deprecated Use {@link #ensureHeldFor}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   void ensure(Duration duration) throws InterruptedException;
 
   /**
@@ -134,7 +134,7 @@ public interface Hold extends AutoCloseable {
    *     time
    * @deprecated Use {@link #ensureHeldForAsync}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   CompletableFuture<Void> ensureAsync(Duration duration);
 
   /** {@return the current state: held, at risk, released or lost} */

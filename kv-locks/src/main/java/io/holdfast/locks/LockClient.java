@@ -164,7 +164,7 @@ final class LockClient implements Locks, ClosingClient {
         found -> new LockListing(found).chain(keys.name()));
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<WaitChain> whyAsync(String name) {
@@ -186,7 +186,7 @@ final class LockClient implements Locks, ClosingClient {
     return session.reachability();
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Optional<Throwable> silence() {

@@ -218,7 +218,7 @@ public interface Locks extends AutoCloseable {
    * @return a future with the chain; fails as {@link #statusAsync} does
    * @deprecated Use {@link #waitChainAsync}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   CompletableFuture<WaitChain> whyAsync(String name);
 
   /**
@@ -240,7 +240,7 @@ public interface Locks extends AutoCloseable {
    * @throws InterruptedException if interrupted while waiting
    * @deprecated Use {@link #waitChain}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   default WaitChain why(String name) throws InterruptedException {
     return Waiting.on(whyAsync(name));
   }
@@ -278,7 +278,7 @@ public interface Locks extends AutoCloseable {
    * @return the error if the store is unreachable, overloaded or closed; otherwise empty
    * @deprecated Use {@link #storeFailure}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   Optional<Throwable> silence();
 
   /**

@@ -127,7 +127,7 @@ public interface Mutex {
    * @return the view
    * @deprecated Use {@link #withValue}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   Mutex showing(Bytes value);
 
   /**

@@ -25,7 +25,7 @@ public interface MutexHandle extends Hold {
    *     lock is not held
    * @deprecated Use {@link #updateValueAsync}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   CompletableFuture<Void> showAsync(Bytes value);
 
   /**
@@ -45,7 +45,7 @@ public interface MutexHandle extends Hold {
    * @throws InterruptedException if interrupted while waiting
    * @deprecated Use {@link #updateValue}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   default void show(Bytes value) throws InterruptedException {
     Waiting.on(showAsync(value));
   }

@@ -55,7 +55,7 @@ public final class MutexElection implements Election {
     return candidacies.start(this, value, terms);
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Candidacy stand(Bytes value, TermListener listener) {

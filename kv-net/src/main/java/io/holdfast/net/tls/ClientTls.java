@@ -75,7 +75,7 @@ public record ClientTls(
    * @return the new settings
    * @deprecated Use {@link #withCertificate}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public ClientTls show(Path certificateFile, Path keyFile) {
     return withCertificate(certificateFile, keyFile);
@@ -92,7 +92,7 @@ public record ClientTls(
    * @return the new settings
    * @deprecated Use {@link #handshakeFirst}.
    */
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public ClientTls atOnce() {
     return handshakeFirst();

@@ -202,7 +202,7 @@ final class BoundValue<T> implements ConfigValue<T> {
     return () -> listeners.remove(guarded);
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Subscription use(Consumer<? super T> user) {

@@ -261,7 +261,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
         "renew lock '" + name() + "'", ensured -> renewalWaiters.ensure(least, ensured));
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<Void> ensureAsync(Duration least) {
@@ -273,7 +273,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     Waiting.on(ensureHeldForAsync(least));
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public void ensure(Duration least) throws InterruptedException {
@@ -295,7 +295,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
                 error -> updated.completeExceptionally(error == null ? notHeld() : error)));
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<Void> showAsync(Bytes value) {

@@ -45,7 +45,7 @@ public final class QueuedMutex implements Mutex {
     return new QueuedMutex(registry, keys, newValue, times);
   }
 
-  @Deprecated
+  @Deprecated(since = "0.3.0")
   @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Mutex showing(Bytes newValue) {

@@ -53,17 +53,18 @@
     <slf4j.version>2.0.17</slf4j.version>
     <micrometer.version>1.17.2</micrometer.version>
     <jraft.version>1.4.1</jraft.version>
-    <protobuf.version>3.25.8</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <commons-lang3.version>3.20.0</commons-lang3.version>
     <jctools.version>4.0.5</jctools.version>
     <metrics.version>4.2.30</metrics.version>
     <disruptor.version>3.4.4</disruptor.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <jnats.version>2.25.3</jnats.version>
     <bcrypt.version>6.5.11</bcrypt.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <jackson.version>2.22.2</jackson.version>
-    <jackson-jr.version>2.22.2</jackson-jr.version>
+    <jackson.version>2.22.4</jackson.version>
+    <jackson-jr.version>2.22.4</jackson-jr.version>
     <caffeine.version>3.2.3</caffeine.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
@@ -283,6 +284,47 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- One patch release ahead of Netty's BOM. Remove these once that has caught up. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-classes</artifactId>
+        <version>${tcnative.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>windows-x86_64</classifier>
       </dependency>
       <dependency>
         <groupId>io.nats</groupId>

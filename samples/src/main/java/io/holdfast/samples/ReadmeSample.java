@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.election.Election;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Leadership;
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Group;
@@ -44,6 +45,11 @@ public final class ReadmeSample {
         held.onLost(reason -> System.err.println("stop now: " + reason.describe()));
         storage.write(held.token(), "paid");
       }
+
+      Bucket orders = store.openOrCreateBucket(BucketConfig.of("orders"));
+      orders.delete("42"); // An earlier run may have left it.
+      long revision = orders.create("42", Bytes.utf8("new")); // fails if the key exists
+      orders.update("42", Bytes.utf8("paid"), revision); // fails if the key has changed since
 
       Election election = elections.election("scheduler");
       try (Leadership term = election.campaign(Bytes.utf8("host-1:8080"))) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.config.ConfigView;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
@@ -60,6 +61,9 @@ class SamplesTest {
                           Duration.ofSeconds(30),
                           "the pool has 16 threads",
                           () -> pool.getCorePoolSize() == 16)));
+
+      assertEquals(
+          Bytes.utf8("paid"), node.store().bucket("orders").get("42").orElseThrow().value());
     }
 
     assertEquals(List.of("paid"), storage.accepted());

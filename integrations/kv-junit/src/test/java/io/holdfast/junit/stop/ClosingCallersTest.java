@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,7 +86,7 @@ class ClosingCallersTest {
   /** The manual's example. */
   private boolean shutDown() throws Exception {
     try {
-      locks.drainAsync(Duration.ofSeconds(20)).get(25, TimeUnit.SECONDS);
+      locks.drain(Duration.ofSeconds(20));
     } finally {
       locks.close();
       store.close();

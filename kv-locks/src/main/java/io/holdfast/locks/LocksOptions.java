@@ -267,7 +267,7 @@ public final class LocksOptions {
     return values.safetyMargin;
   }
 
-  /** {@return how long closing waits for the store} */
+  /** {@return how long closing waits for the store and for running tasks} */
   public Duration closeTimeout() {
     return values.closeTimeout;
   }

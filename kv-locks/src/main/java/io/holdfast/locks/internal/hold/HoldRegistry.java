@@ -61,7 +61,8 @@ public final class HoldRegistry {
    */
   public CompletableFuture<Void> closeLeases() {
     var ending = new ArrayList<CompletableFuture<?>>();
-    // First, so that no more work begins. Only a later mailbox task deletes the leases.
+    // First, so that no more work begins. This only ends the local terms. A later mailbox task
+    // deletes the leases, except those that keep() marks as abandoned below.
     ending.add(session.close());
     var working = new LinkedHashSet<>(holds);
     working.removeIf(held -> !held.work.isRunning());
@@ -71,7 +72,8 @@ public final class HoldRegistry {
         ending.add(held.releaseAbandoned());
       }
     }
-    // The client of a leader, job or partition has already used up its time to wait.
+    // Only for tasks: the client of a leader, job or partition has already used up its time to
+    // wait.
     if (working.stream().anyMatch(held -> held.work.isTask())) {
       ending.add(session.finishCleanups());
     }

@@ -90,7 +90,10 @@ public final class HoldWork {
     }
   }
 
-  /** Makes the hold a plain handle again, unless its stage was cancelled. */
+  /**
+   * Records that the work has stopped, unless its stage was cancelled. A kept lock is then
+   * released.
+   */
   public void end() {
     outcome.complete(Outcome.STOPPED);
   }

@@ -62,7 +62,7 @@ public final class KeptLocks {
               session::postUrgent);
       if (held.work.isTask()) {
         handOvers.put(held, handOver);
-        ExpiringHolds.add(held.owner().key());
+        ExpiringHolds.add(held.owner().key()); // So that kv-junit reports no leak.
       }
     }
     Duration safe =
@@ -96,15 +96,16 @@ public final class KeptLocks {
   }
 
   /**
-   * Waits until the tasks have stopped and their locks are handed over, or {@code limit} completes.
+   * Waits until the tasks have stopped and their locks are handed over, or {@code firstClose}
+   * completes.
    */
-  public void await(Duration timeout, CompletableFuture<?> limit) {
+  public void await(Duration timeout, CompletableFuture<?> firstClose) {
     var handOvers =
         tasks.keySet().stream()
             .filter(Predicate.not(HeldLock::needsCurrentThread))
             .map(this::handedOver)
             .toArray(CompletableFuture<?>[]::new);
-    var done = CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), limit);
+    var done = CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), firstClose);
     // After one TTL, nothing is left to hand over.
     Duration ttl = session.options.leaseTtl();
     Duration left = timeout.compareTo(ttl) < 0 ? timeout : ttl;

@@ -469,6 +469,7 @@ public final class SessionLease {
     if (term != null) {
       term.end(new LossReason.Closed());
       // After a close no holder needs the safety margin, so delete a lost lease now.
+      // This does nothing to a lease that was alive until here, which cleanUp ends later.
       end.delete();
     } else if (!isOver()) {
       phase = Phase.OVER;
@@ -485,7 +486,9 @@ public final class SessionLease {
     return end.failure;
   }
 
-  /** Leaves a lease that this mailbox task has closed to expire, instead of deleting it. */
+  /**
+   * Keeps a lease that this mailbox task has closed, until {@link #deleteAbandoned} or its expiry.
+   */
   public void abandon() {
     end.policy = LeaseEnd.Policy.EXPIRE;
   }

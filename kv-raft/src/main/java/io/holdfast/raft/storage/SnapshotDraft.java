@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * framing and trailer; without, it copies a complete file verbatim. Not thread-safe.
  */
 final class SnapshotDraft extends OutputStream implements Draft {
+  /** One sync of a whole large snapshot would stall the syncs of the log, and so all writers. */
+  private static final int SYNC_BYTES = 8 << 20;
+
   private final SnapshotFolder folder;
   private final Path path;
   private final DiskFile file;
@@ -111,6 +114,9 @@ final class SnapshotDraft extends OutputStream implements Draft {
     int count = bytes.remaining();
     try {
       file.write(bytes, position);
+      if (framed && (position + count) / SYNC_BYTES != position / SYNC_BYTES) {
+        file.sync();
+      }
     } catch (NoSpaceException e) {
       close();
       throw new DiskFullException(

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,31 @@ class SnapshotFolderTest {
       assertArrayEquals(content(bytes), found.content().readAllBytes());
       assertEquals(1, disk.files().size(), "older ones are gone: " + disk.files());
     }
+  }
+
+  @Test
+  void shouldSyncALargeSnapshotInSteps() throws IOException {
+    var syncs = new AtomicInteger();
+    var counting =
+        new ForwardingDisk(disk) {
+          @Override
+          protected DiskFile around(Path path, DiskFile file) {
+            return new ForwardingFile(file) {
+              @Override
+              public void sync() throws IOException {
+                syncs.incrementAndGet();
+                super.sync();
+              }
+            };
+          }
+        };
+    var folder = SnapshotFolder.open(FOLDER, StorageScope.standalone().over(counting));
+    commit(folder, 1, 1000);
+    int ofSmall = syncs.getAndSet(0);
+
+    commit(folder, 2, 9 << 20);
+
+    assertEquals(ofSmall + 1, syncs.get());
   }
 
   @Test

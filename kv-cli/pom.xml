@@ -136,10 +136,18 @@
                     <include>lib/kv-*.jar</include>
                     <include>lib/bcrypt-*.jar</include>
                     <include>lib/bytes-*.jar</include>
+                    <include>lib/jackson-*.jar</include>
+                    <include>lib/netty-*.jar</include>
+                    <include>lib/protobuf-*.jar</include>
                     <include>holdfast-*.tar.gz</include>
                   </includes>
                   <excludes>
                     <exclude>**/*-${project.version}.*</exclude>
+                    <exclude>lib/jackson-core-${jackson.version}.jar</exclude>
+                    <exclude>lib/jackson-jr-*-${jackson-jr.version}.jar</exclude>
+                    <exclude>lib/netty-*-${netty.version}*.jar</exclude>
+                    <exclude>lib/netty-tcnative-*-${tcnative.version}*.jar</exclude>
+                    <exclude>lib/protobuf-*-${protobuf.version}.jar</exclude>
                   </excludes>
                 </fileset>
               </filesets>

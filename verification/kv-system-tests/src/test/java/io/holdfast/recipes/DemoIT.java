@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.support.ServerProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,7 +119,7 @@ class DemoIT {
         new ProcessBuilder("kill", "-STOP", "" + child.pid()).start().waitFor();
       }
 
-      assertEquals(1, demo.waitFor());
+      assertEquals(ExitCode.LOCAL_FAULT, demo.waitFor());
       assertTrue(
           Files.readString(output).contains("60 s without progress"), Files.readString(output));
     } finally {

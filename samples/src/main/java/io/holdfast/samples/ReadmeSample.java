@@ -46,8 +46,8 @@ public final class ReadmeSample {
         storage.write(held.token(), "paid");
       }
 
-      Bucket orders = store.openOrCreateBucket(BucketConfig.of("orders"));
-      orders.delete("42"); // An earlier run may have left it.
+      Bucket orders = store.openOrCreateBucket(BucketConfig.of("sample-orders"));
+      orders.delete("42"); // So that the sample can run repeatedly.
       long revision = orders.create("42", Bytes.utf8("new")); // fails if the key exists
       orders.update("42", Bytes.utf8("paid"), revision); // fails if the key has changed since
 

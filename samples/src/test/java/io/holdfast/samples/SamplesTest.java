@@ -63,7 +63,7 @@ class SamplesTest {
                           () -> pool.getCorePoolSize() == 16)));
 
       assertEquals(
-          Bytes.utf8("paid"), node.store().bucket("orders").get("42").orElseThrow().value());
+          Bytes.utf8("paid"), node.store().bucket("sample-orders").get("42").orElseThrow().value());
     }
 
     assertEquals(List.of("paid"), storage.accepted());

@@ -1,5 +1,6 @@
 package io.holdfast.cli.agent;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.time.Clock;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,15 +31,7 @@ class AgentErrorTest {
   @ValueSource(booleans = {false, true})
   void shouldKeepALockUntilItsDeadline(boolean agentStops) throws Exception {
     try (var running = new RunningAgent()) {
-      running.agent.close();
-      running.agent =
-          new Agent(
-              running.store,
-              LocksOptions.on(new FailingOnce(running.scheduler)).leaseTtl(Duration.ofSeconds(5)));
-      running.url =
-          URI.create(
-              running.agent.listen(
-                  HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
+      restartFailing(running, Duration.ofSeconds(5));
       running.locks.mutex("busy").acquire(LONG);
       long startNanos = System.nanoTime();
       var grant = running.call("POST /v1/acquire/locks/a?id=holder").ok();
@@ -55,6 +49,37 @@ class AgentErrorTest {
       long kept = TimeUnit.NANOSECONDS.toMillis(taken.get() - startNanos);
       assertTrue(kept >= promised, "kept for " + kept + " of " + promised + " ms");
     }
+  }
+
+  @Test
+  void shouldRemoveTheTicketOfAWaiterThatSharesALeaseWithAHolder() throws Exception {
+    try (var running = new RunningAgent()) {
+      restartFailing(running, LONG.multipliedBy(4));
+      var busy = running.locks.mutex("busy");
+      var held = busy.acquire(LONG);
+      running.locks.mutex("other").acquire(LONG);
+      running.call("POST /v1/acquire/locks/a?id=holder").ok();
+      var waiter = running.start("POST /v1/acquire/locks/busy?wait=50s");
+      Eventually.until(
+          LONG, "the ticket", () -> running.locks.status("busy").waiters().size() == 1);
+
+      failing.set(true);
+      running.call("POST /v1/acquire/locks/other?wait=300ms");
+      assertNotEquals(200, waiter.get().status());
+      held.close();
+
+      assertTrue(busy.tryAcquire(LONG).isPresent());
+      assertTrue(running.locks.mutex("a").tryAcquire().isEmpty());
+    }
+  }
+
+  private void restartFailing(RunningAgent running, Duration ttl) throws Exception {
+    running.agent.close();
+    running.agent =
+        new Agent(running.store, LocksOptions.on(new FailingOnce(running.scheduler)).leaseTtl(ttl));
+    running.url =
+        URI.create(
+            running.agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
   }
 
   private final class FailingOnce implements Scheduler {

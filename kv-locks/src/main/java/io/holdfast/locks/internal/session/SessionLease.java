@@ -65,7 +65,7 @@ public final class SessionLease {
   private volatile boolean atRisk;
   private Phase phase = Phase.CREATING;
   private boolean bucketReopened;
-  private boolean hadHolderAtError;
+  private boolean expiresAfterError;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;
@@ -352,10 +352,16 @@ public final class SessionLease {
   /** Ends the term after an error in this client. {@link #abort} must follow. */
   void distrust(LossReason reason) {
     if (term != null) {
-      hadHolderAtError |= listeners.stream().anyMatch(LeaseListener::isHolder);
+      expiresAfterError |=
+          session.expiresAfterErrors && listeners.stream().anyMatch(LeaseListener::isHolder);
       phase = isOver() ? phase : Phase.DISTRUSTED;
       term.end(reason);
     }
+  }
+
+  /** Returns whether an error has ended this lease, and its keys stay until it expires. */
+  public boolean expiresAfterError() {
+    return expiresAfterError;
   }
 
   /** Ends the lease from whatever state an error has left it in. */
@@ -391,7 +397,7 @@ public final class SessionLease {
       evictionMonitor.end();
     }
     boolean aborted = afterError && !(reason instanceof LossReason.Closed);
-    if (aborted && hadHolderAtError && session.expiresAfterErrors) {
+    if (aborted && expiresAfterError) {
       end.byExpiry();
     } else if (aborted || reason instanceof LossReason.UnreachablePastDeadline) {
       end.afterMargin();

@@ -3,6 +3,7 @@ package io.holdfast.net.connection;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.holdfast.net.connection.internal.LogRate;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -23,7 +24,7 @@ import org.openjdk.jcstress.infra.results.III_Result;
 @Outcome(expect = FORBIDDEN, desc = "both or neither logged, or miscounted")
 @State
 public class ViolationTurnTest {
-  private final ViolationLog log = new ViolationLog();
+  private final LogRate log = new LogRate();
   private volatile int first;
   private volatile int second;
 

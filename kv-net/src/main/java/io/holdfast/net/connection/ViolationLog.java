@@ -1,10 +1,8 @@
 package io.holdfast.net.connection;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.net.connection.internal.LogRate;
 import java.net.SocketAddress;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,50 +11,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViolationLog {
   private static final Log log = Log.of(ViolationLog.class);
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
-  private final AtomicInteger suppressed = new AtomicInteger();
+  private final LogRate rate = new LogRate();
 
   /** Reports a violation. {@code text} is the error sent to the client, or null if none was. */
   void report(int connection, SocketAddress address, @Nullable String text) {
-    if (tryAcquire()) {
+    if (rate.tryAcquire()) {
       log.info(
           "Closed connection {} from {} after a protocol violation: {} ({} similar "
               + "messages suppressed)",
           connection,
           address,
           text == null ? "a malformed frame" : text,
-          drainSuppressed());
+          rate.drainSuppressed());
     }
   }
 
   /** Reports a connection that was turned away because too many {@code what} are waiting. */
   void reportBusy(int connection, SocketAddress address, String what) {
-    if (tryAcquire()) {
+    if (rate.tryAcquire()) {
       log.warn(
           "Closed connection {} from {} because too many {} are waiting ({} similar "
               + "messages suppressed)",
           connection,
           address,
           what,
-          drainSuppressed());
+          rate.drainSuppressed());
     }
-  }
-
-  /** Returns true for one caller per second and counts the other calls as suppressed. */
-  boolean tryAcquire() {
-    long next = nextNanos.get();
-    long now = System.nanoTime();
-    boolean first = now - next >= 0 && nextNanos.compareAndSet(next, now + PAUSE_NANOS);
-    if (!first) {
-      suppressed.incrementAndGet();
-    }
-    return first;
-  }
-
-  /** Returns and resets the number of suppressed reports. */
-  int drainSuppressed() {
-    return suppressed.getAndSet(0);
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
+import io.holdfast.net.connection.internal.LogRate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class ApiService implements RequestService {
   }
 
   private final List<Route> routes = new ArrayList<>();
+  private final LogRate warnings = new LogRate();
   private final ApiCounts counts;
   private final LocalStore store;
 
@@ -117,8 +119,12 @@ public final class ApiService implements RequestService {
   private void fail(Route route, Reply reply, Throwable failure) {
     counts.error();
     ApiError error = ApiError.of(failure);
-    if (error.errCode() == ApiError.TEMPORARILY_UNAVAILABLE) {
-      log.warn("API request {} failed: {}", route.verb(), error.description());
+    if (error.errCode() == ApiError.TEMPORARILY_UNAVAILABLE && warnings.tryAcquire()) {
+      log.warn(
+          "API request {} failed: {} ({} similar messages suppressed)",
+          route.verb(),
+          error.description(),
+          warnings.drainSuppressed());
     }
     reply.send(error(route.type(), error));
   }

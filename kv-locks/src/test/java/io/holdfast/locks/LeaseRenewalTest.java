@@ -57,6 +57,25 @@ class LeaseRenewalTest {
   }
 
   @Test
+  void shouldRenewAtOnceWithoutAReadWhenALateRenewalOutdatesTheNext() {
+    var renewals = alice.link.stall(RENEW);
+    var hold = alice.acquire("a");
+    untilSent(renewals);
+    Link.Request late = renewals.remove();
+    untilSent(renewals);
+    Link.Request outdated = renewals.remove();
+
+    late.deliver();
+    assertEquals(Duration.ZERO, untilSent(renewals));
+    outdated.deliver();
+    renewals.remove().deliver();
+    world.time.advance(ofMillis(1));
+
+    assertEquals(SAFE.minusMillis(1), hold.safeFor());
+    assertFalse(alice.link.reads().contains("getAsync"), alice.link.reads()::toString);
+  }
+
+  @Test
   void shouldCountTheFirstTermFromTheRequestThatCreatedTheLease() {
     var creations = alice.link.stall("createAsync");
     var renewals = alice.link.stall(RENEW);

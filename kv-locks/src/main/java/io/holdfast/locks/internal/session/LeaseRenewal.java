@@ -34,6 +34,10 @@ final class LeaseRenewal {
 
   private final long creationRevision;
   private long revision;
+
+  /** The revision that the latest renewal expects. */
+  private long lastExpected;
+
   private long renewals;
   private long lastConfirmed;
   private long dueNanos;
@@ -210,6 +214,8 @@ final class LeaseRenewal {
     sent.put(number, now);
     schedule(pause(now));
     var value = record.value();
+    long expected = revision;
+    lastExpected = expected;
     session.requestUrgent(
         bucket ->
             bucket.updateAsync(
@@ -218,8 +224,14 @@ final class LeaseRenewal {
           Duration took = since(now);
           session.events.renewed(true, took);
           session.renewals.recordRoundTrip(took.toNanos());
+          boolean outdatesLater = number < renewals && newRevision > revision;
           renewed(number, newRevision);
           answered(number);
+          if (outdatesLater) {
+            // The later renewals expect the old revision, so their replies are not worth awaiting.
+            awaitingReply = false;
+            renewIfAutomatic();
+          }
           renewIfRequested();
         },
         error -> {
@@ -232,7 +244,10 @@ final class LeaseRenewal {
             session.renewals.withdraw(this);
           }
           answered(number);
-          failed(error);
+          // If a later renewal expects a newer revision, its reply makes a read unnecessary.
+          if (!(error instanceof WrongRevisionException && expected < lastExpected)) {
+            failed(error);
+          }
         });
   }
 

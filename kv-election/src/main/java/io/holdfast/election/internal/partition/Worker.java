@@ -13,7 +13,6 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
-import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -169,7 +168,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     }
   }
 
-  /** One listing serves all kept partitions. If it fails, the next check repeats it. */
+  /** One search serves all kept partitions. If it fails, the next check repeats it. */
   private void findSuccessors() {
     PlanWatch.View view = share.view();
     long now = context.nanos();
@@ -178,22 +177,24 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       return;
     }
     searchNanos = now;
-    var tickets = view.bucket().keysAsync(PartitionReport.TICKETS).toCompletableFuture();
+    List<String> locks = kept.stream().map(claim -> context.keys().lock(claim.partition)).toList();
+    var awaited = Successors.find(view.bucket(), locks);
     context.when(
-        tickets,
+        awaited,
         () -> {
           searchNanos = null;
-          if (!tickets.isCompletedExceptionally()) {
-            releaseAwaited(Set.copyOf(LockKeys.names(tickets.join().items())));
+          if (!awaited.isCompletedExceptionally()) {
+            releaseAwaited(Set.copyOf(locks), awaited.join());
           }
         });
   }
 
-  private void releaseAwaited(Set<String> awaitedLocks) {
+  private void releaseAwaited(Set<String> searchedLocks, Set<String> awaitedLocks) {
     for (Claim claim : kept) {
-      if (awaitedLocks.contains(context.keys().lock(claim.partition))) {
+      String lock = context.keys().lock(claim.partition);
+      if (awaitedLocks.contains(lock)) {
         release(claim);
-      } else {
+      } else if (searchedLocks.contains(lock)) {
         claim.misses++;
       }
     }

@@ -67,6 +67,11 @@ public final class LockWrites {
     return false;
   }
 
+  /** Returns whether a caller that waits for a lock may depend on a watch with this filter. */
+  public static boolean isAwaited(String filter) {
+    return isProtocolKey(filter) && !filter.startsWith(EVICTION);
+  }
+
   private static boolean releases(Operation operation) {
     String key = operation.key();
     if (operation instanceof Operation.HandOver handOver) {

@@ -18,6 +18,8 @@ public final class FakeTransport implements Transport {
   final List<CompletableFuture<Incoming>> open = new ArrayList<>();
   public boolean connected = true;
   public final List<Overdue> checks = new ArrayList<>();
+  public final List<Long> answerTimes = new ArrayList<>();
+  public boolean slow;
   public ServerKind serverKind = ServerKind.HOLDFAST;
   public String serverVersion = "2.11.0";
   private @Nullable Incoming always;
@@ -72,6 +74,16 @@ public final class FakeTransport implements Transport {
   @Override
   public void checkServer(Overdue overdue) {
     checks.add(overdue);
+  }
+
+  @Override
+  public void answered(long tookNanos) {
+    answerTimes.add(tookNanos);
+  }
+
+  @Override
+  public boolean isSlow() {
+    return slow;
   }
 
   @Override

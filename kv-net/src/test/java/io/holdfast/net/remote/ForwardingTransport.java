@@ -44,6 +44,16 @@ public abstract class ForwardingTransport implements Transport {
   }
 
   @Override
+  public void answered(long tookNanos) {
+    real.answered(tookNanos);
+  }
+
+  @Override
+  public boolean isSlow() {
+    return real.isSlow();
+  }
+
+  @Override
   public boolean connected() {
     return real.connected();
   }

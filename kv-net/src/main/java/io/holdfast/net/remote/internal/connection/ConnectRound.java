@@ -48,6 +48,7 @@ final class ConnectRound<C extends ServerConnection> {
   record Context<C extends ServerConnection>(
       ServerConnection.Factory<C> factory,
       KnownServers servers,
+      Slowness slowness,
       Scheduler scheduler,
       Executor mailbox,
       RandomGenerator random,
@@ -251,6 +252,18 @@ final class ConnectRound<C extends ServerConnection> {
   /** Returns the number of attempts in progress that a server has greeted. */
   long logins() {
     return attempts.keySet().stream().filter(connection -> connection.progress() > 0).count();
+  }
+
+  /**
+   * Returns the number of attempts younger than {@code age} that a node has accepted, but not
+   * greeted. Behind any other address, the next attempt may reach another node.
+   */
+  long awaitingGreeting(Duration age) {
+    return attempts.keySet().stream()
+        .filter(connection -> connection.progress() == 0 && connection.isAccepted())
+        .filter(connection -> context.servers().isNode(connection.endpoint().url()))
+        .filter(connection -> age(connection).compareTo(age) < 0)
+        .count();
   }
 
   /** Returns whether a result is still to come. */

@@ -47,6 +47,7 @@ final class Failover<C extends ServerConnection>
   private final Supervisor supervisor;
   private final Mailbox mailbox;
   private final KnownServers servers;
+  private final Slowness slowness;
   private final ServerSearch<C> search;
   private final Runnable onSwitch;
   private final CompletableFuture<Void> first = new CompletableFuture<>();
@@ -64,6 +65,12 @@ final class Failover<C extends ServerConnection>
   private final FirstFailures firstFailures;
   private final Backoff deniedBackoff;
   private long nextProbeNanos;
+
+  /** When the patience with a slow server ends, as of the last overdue call. */
+  private long patientUntilNanos;
+
+  /** The progress of the current connection when a probe was last postponed, or -1. */
+  private long unprobedProgress = -1;
 
   /** When the connection was lost, or the latest attempt began. */
   private long attemptNanos;
@@ -84,13 +91,15 @@ final class Failover<C extends ServerConnection>
     this.supervisor = new Supervisor("the connection to " + settings.redactedUrls(), scheduler);
     this.mailbox = supervisor.mailbox();
     this.servers = new KnownServers(settings.servers());
+    this.slowness = new Slowness(scheduler.clock());
     Duration attempt = options.connectTimeout().plus(options.requestTimeout());
     this.context =
         new ConnectRound.Context<>(
-            factory, servers, supervisor.scheduler(), mailbox, random, attempt);
+            factory, servers, slowness, supervisor.scheduler(), mailbox, random, attempt);
     this.search = new ServerSearch<>(context, options, this);
     this.deniedBackoff = new Backoff(MIN_DENIED_PAUSE, MAX_DENIED_PAUSE, random);
     this.nextProbeNanos = now();
+    this.patientUntilNanos = now();
   }
 
   /**
@@ -140,6 +149,10 @@ final class Failover<C extends ServerConnection>
     return current;
   }
 
+  Slowness slowness() {
+    return slowness;
+  }
+
   boolean isConnected() {
     return connected;
   }
@@ -157,21 +170,37 @@ final class Failover<C extends ServerConnection>
     mailbox.execute(
         () -> {
           search.setLimit(overdue.limit());
+          patientUntilNanos = now() + slowness.patience(overdue).toNanos();
           C connection = current;
           if (probe != null) {
             renewElsewhere(probe.connection, overdue);
           } else if (connected && connection != null && now() - nextProbeNanos >= 0) {
-            // Under load, overdue calls are reported much more often than once per interval.
-            nextProbeNanos = now() + FailoverTiming.interval(overdue.limit()).toNanos() / 2;
-            probe = new Probe(connection, overdue, since);
-            probe.send();
+            probeIfDue(connection, overdue, since);
           }
         });
   }
 
+  /** Probes a slow server so late that the probe times out when the patience ends. */
+  private void probeIfDue(C connection, Overdue overdue, long since) {
+    Duration limit = overdue.limit();
+    Duration interval = FailoverTiming.interval(limit);
+    if (patientUntilNanos - now() > FailoverTiming.probeTimeout(limit).plus(interval).toNanos()) {
+      unprobedProgress = connection.progress();
+      return;
+    }
+    // Under load, overdue calls are reported much more often than once per interval.
+    nextProbeNanos = now() + interval.toNanos() * (slowness.isSlow() ? 3 : 1) / 2;
+    probe = new Probe(connection, overdue, since);
+    probe.send();
+  }
+
+  private boolean isPatient() {
+    return now() - patientUntilNanos < 0;
+  }
+
   private void renewElsewhere(C connection, Overdue overdue) {
     Overdue.Renewal renewal = overdue.renewal();
-    if (renewal != null) {
+    if (renewal != null && !isPatient()) {
       servers.failed(connection.endpoint());
       search.startForRenewal(renewal);
     }
@@ -185,9 +214,10 @@ final class Failover<C extends ServerConnection>
         () -> {
           closed = true;
           connected = false;
-          if (probe != null) {
+          C connection = current;
+          if (connection != null && (probe != null || connection.progress() == unprobedProgress)) {
             // After an orderly close, the operating system would keep sending the failed requests.
-            probe.connection.abort();
+            connection.abort();
             probe = null;
           }
           search.stop();
@@ -212,6 +242,7 @@ final class Failover<C extends ServerConnection>
     refusal = "";
     reported.clear();
     probe = null;
+    unprobedProgress = -1;
     servers.learn(health, next);
     if (reason == Reason.FIRST) {
       log.info("Connected to {}", next.endpoint().url());
@@ -271,7 +302,7 @@ final class Failover<C extends ServerConnection>
 
   /** Starts moving to the leader if the options ask for that, and returns whether it did. */
   private boolean followLeader(C connection, Health health) {
-    if (!search.busyFor().isZero()) {
+    if (!slowness.leaderPause().isZero()) {
       checkLeaderSoon();
       return false;
     }
@@ -290,10 +321,10 @@ final class Failover<C extends ServerConnection>
     if (!leaderCheckDue && (options.followsLeader() || !servers.isAtOwnStore())) {
       leaderCheckDue = true;
       long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
-      Duration busy = search.busyFor();
-      // Clients that were all slow to log in must not all move at once either.
-      long spread = context.random().nextLong(busy.toNanos() + 1);
-      context.after(busy.plusNanos(jitter + spread), this::checkLeader);
+      Duration pause = slowness.leaderPause();
+      // Clients that have all found the servers slow must not all move at once either.
+      long spread = context.random().nextLong(pause.toNanos() + 1);
+      context.after(pause.plusNanos(jitter + spread), this::checkLeader);
     }
   }
 
@@ -390,6 +421,7 @@ final class Failover<C extends ServerConnection>
     private final long since;
 
     private final long sent = now();
+    private long quietSince = sent;
 
     Probe(C connection, Overdue overdue, long since) {
       this.connection = connection;
@@ -414,7 +446,13 @@ final class Failover<C extends ServerConnection>
       }
       Duration next = FailoverTiming.probeTimeout(overdue.limit());
       Duration untilFailure = options.requestTimeout().minus(waited());
+      if (slowness.isSlow()) {
+        // A reset also discards the renewals in flight, so a slow server may be quiet for longer.
+        untilFailure =
+            FailoverTiming.max(untilFailure, next.multipliedBy(2).minusNanos(now() - quietSince));
+      }
       if (progressed) {
+        quietSince = now();
         if (now() - sent < options.requestTimeout().toNanos()) {
           search.resolve(Reason.SILENT);
         } else {
@@ -453,7 +491,7 @@ final class Failover<C extends ServerConnection>
       search.resolve(Reason.SILENT);
       if (!health.ready()) {
         // Every node is unready during an election, which usually ends within the limit.
-        if (waited().compareTo(overdue.limit()) >= 0) {
+        if (waited().compareTo(overdue.limit()) >= 0 && !isPatient()) {
           leave(connection, Reason.UNREADY);
         }
         return;

@@ -161,6 +161,12 @@ final class JnatsConnection implements ServerConnection {
   }
 
   @Override
+  public boolean isAccepted() {
+    AbortableDataPort socket = port;
+    return socket != null && socket.isConnected();
+  }
+
+  @Override
   public List<String> advertised() {
     return List.copyOf(serverInfo().getConnectURLs());
   }

@@ -31,6 +31,7 @@ final class KnownServers {
   private final List<ServerUrl> configured;
   private final Map<String, ServerUrl> advertised = new LinkedHashMap<>();
   private final Map<String, History> histories = new LinkedHashMap<>();
+  private List<ServerUrl> nodes = List.of();
   private StoreId store = StoreId.UNKNOWN;
   private boolean atOwnStore;
   private @Nullable ServerIdentity identity;
@@ -55,6 +56,11 @@ final class KnownServers {
 
   boolean isConfigured(ServerUrl url) {
     return configured.stream().anyMatch(url::isSameServer);
+  }
+
+  /** Returns whether {@code url} is that of one member among several, and not a load balancer's. */
+  boolean isNode(ServerUrl url) {
+    return nodes.size() > 1 && nodes.stream().anyMatch(url::isSameServer);
   }
 
   /** Returns an address of a server, with what the client must verify there. */
@@ -114,6 +120,7 @@ final class KnownServers {
     clusterSize = Math.max(clusterSize, members.size());
     if (members.size() > clusterSize / 2) {
       advertised.keySet().retainAll(members);
+      nodes = members.stream().distinct().flatMap(member -> urlOf(member).stream()).toList();
     }
     for (String member : members) {
       urlOf(member)

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param limit see {@link FailoverTiming}
  * @param writeBytes the size of the unanswered writes
  * @param renewal a lease renewal that is older than the limit, or null
+ * @param spare how much longer the calls and their leases can wait, and still survive a failover
  */
-public record Overdue(Duration waited, Duration limit, long writeBytes, @Nullable Renewal renewal) {
+public record Overdue(
+    Duration waited, Duration limit, long writeBytes, @Nullable Renewal renewal, Duration spare) {
   /** A lease renewal in progress. Thread-safe. */
   public interface Renewal {
     boolean isDone();

@@ -101,6 +101,16 @@ public final class ReconnectingTransport implements Transport {
   }
 
   @Override
+  public void answered(long tookNanos) {
+    failover.slowness().answered(tookNanos);
+  }
+
+  @Override
+  public boolean isSlow() {
+    return failover.slowness().isSlow();
+  }
+
+  @Override
   public boolean connected() {
     return failover.isConnected();
   }

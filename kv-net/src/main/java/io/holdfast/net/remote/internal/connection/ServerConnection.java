@@ -31,6 +31,9 @@ interface ServerConnection {
    */
   long progress();
 
+  /** Returns whether the address has accepted the connection. A busy server greets much later. */
+  boolean isAccepted();
+
   /** Returns the nodes that the server advertises, as {@code HOST:PORT}. */
   List<String> advertised();
 

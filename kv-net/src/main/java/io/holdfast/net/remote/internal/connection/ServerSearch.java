@@ -99,9 +99,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Two slow logins mean overload rather than a failed server, so no further round starts. */
   private static final int MAX_LOGINS = 2;
 
-  /** After a slow login, optional ones wait this many times as long as it took. */
-  private static final int BUSY_FACTOR = 4;
-
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
@@ -115,7 +112,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
-  private long busyUntilNanos;
 
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
     this.context = context;
@@ -126,7 +122,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.optionalNotBeforeNanos = now();
     this.firstRetry = new FirstConnectionRetry(now(), options.connectTimeout());
     this.lastUseNanos = now();
-    this.busyUntilNanos = now();
     this.limitNanos = now() - MAX_OPTIONAL_PAUSE.toNanos();
   }
 
@@ -193,13 +188,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     return begun != null;
   }
 
-  /**
-   * Returns for how long only an outage starts a search, because the servers were slow to log in.
-   */
-  Duration busyFor() {
-    return Duration.ofNanos(Math.max(0, busyUntilNanos - now()));
-  }
-
   @Override
   public void cancelIfObsolete() {
     if (search != null && search.renewal != null && search.renewal.isDone()) {
@@ -211,7 +199,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private @Nullable Search begin(Reason why) {
     cancelIfObsolete();
     if ((search != null && search.reason.compareTo(why) > 0)
-        || (!why.isOutage() && !busyFor().isZero())) {
+        || (!why.isOutage() && context.slowness().pausesLogins())) {
       return null;
     }
     Search same = search != null && search.reason == why ? search : null;
@@ -265,7 +253,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
           if (search != owner) {
             return;
           }
-          if (logins() < MAX_LOGINS) {
+          if (logins() + awaitingGreeting() < MAX_LOGINS) {
             startRound(owner, context.servers().all());
           } else {
             scheduleRound(owner, FailoverTiming.interval(limit));
@@ -275,6 +263,11 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   private long logins() {
     return rounds.stream().mapToLong(ConnectRound::logins).sum();
+  }
+
+  /** A hung node accepts too, so an attempt counts only as long as a slow server may take. */
+  private long awaitingGreeting() {
+    return rounds.stream().mapToLong(round -> round.awaitingGreeting(limit.multipliedBy(2))).sum();
   }
 
   @Override
@@ -344,15 +337,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Duration login = round.age(connection);
     round.take(connection);
     lastUseNanos = now();
-    // All clients of a failed server log in at once. Further logins would keep some from renewing.
-    boolean busy =
-        why == Reason.CLOSED
-            && login.compareTo(FailoverTiming.probeAfter(FailoverTiming.DEFAULT)) > 0;
-    if (busy) {
-      busyUntilNanos =
-          now() + FailoverTiming.min(login.multipliedBy(BUSY_FACTOR), MAX_OPTIONAL_PAUSE).toNanos();
-    }
-    if (health.ready() || why == Reason.FIRST || busy) {
+    boolean nats = health.store().equals(StoreId.NATS);
+    boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
+    boolean slow = outage && context.slowness().loggedIn(login, nats);
+    if (health.ready() || why == Reason.FIRST || slow) {
       context.servers().succeeded(connection.endpoint());
       stop();
     } else {

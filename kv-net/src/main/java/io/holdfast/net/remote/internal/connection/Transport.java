@@ -32,6 +32,12 @@ public interface Transport extends AutoCloseable {
   /** Checks the server, and fails over if it cannot serve. Call again while calls stay overdue. */
   void checkServer(Overdue overdue);
 
+  /** Records how long a Holdfast server took to serve one attempt of a call. */
+  void answered(long tookNanos);
+
+  /** Returns whether the servers are {@linkplain Slowness slow}. */
+  boolean isSlow();
+
   boolean connected();
 
   /** Explains why the transport is disconnected, for error messages. */

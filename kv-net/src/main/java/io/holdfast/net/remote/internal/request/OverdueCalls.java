@@ -18,6 +18,8 @@ final class OverdueCalls {
   private final Transport transport;
   private final Clock clock;
   private final FailoverLimit failoverLimit;
+  private final LeaseDeadlines leases;
+  private final Duration requestTimeout;
   private final DeadlineTimer deadlineTimer;
 
   /** {@code pendingCalls} is the caller's concurrent set, which this class only reads. */
@@ -30,12 +32,18 @@ final class OverdueCalls {
     this.transport = transport;
     this.clock = scheduler.clock();
     this.failoverLimit = new FailoverLimit(clock, options);
+    this.leases = new LeaseDeadlines(clock);
+    this.requestTimeout = options.requestTimeout();
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
   }
 
   /** Returns the timer that checks all pending calls. */
   DeadlineTimer timer() {
     return deadlineTimer;
+  }
+
+  LeaseDeadlines leases() {
+    return leases;
   }
 
   /** Records the renewal of a lease. The shorter its TTL, the sooner a server counts as slow. */
@@ -56,11 +64,15 @@ final class OverdueCalls {
     Duration limit = failoverLimit.get();
     long oldest = -1;
     long writeBytes = 0;
+    long leaseLeft = Long.MAX_VALUE;
     PendingCall lateRenewal = null;
     for (PendingCall pending : pendingCalls) {
       long age = now - pending.startedNanos();
       oldest = Math.max(oldest, age);
       writeBytes += pending.writeBytes();
+      if (pending.isRenewal()) {
+        leaseLeft = Math.min(leaseLeft, leases.nanosLeft(pending.call()));
+      }
       if (pending.isRenewal()
           && age >= limit.toNanos()
           && (lateRenewal == null || age < now - lateRenewal.startedNanos())) {
@@ -75,7 +87,13 @@ final class OverdueCalls {
     }
     long untilProbe = FailoverTiming.probeAfter(limit).toNanos() - oldest;
     if (untilProbe <= 0) {
-      transport.checkServer(new Overdue(Duration.ofNanos(oldest), limit, writeBytes, lateRenewal));
+      // A call gets one limit for a failover. A lease gets two, because its loss costs more.
+      long spare =
+          Math.min(requestTimeout.toNanos() - oldest, leaseLeft - limit.toNanos())
+              - limit.toNanos();
+      transport.checkServer(
+          new Overdue(
+              Duration.ofNanos(oldest), limit, writeBytes, lateRenewal, Duration.ofNanos(spare)));
       next = Math.min(next, FailoverTiming.interval(limit).toNanos());
     } else if (oldest >= 0) {
       next = Math.min(next, untilProbe);
@@ -90,6 +108,6 @@ final class OverdueCalls {
     Duration limit = failoverLimit.get();
     // No call has failed yet, so a silent connection is replaced rather than reset.
     transport.checkServer(
-        new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null));
+        new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null, Duration.ZERO));
   }
 }

@@ -132,6 +132,10 @@ final class PendingCall implements Overdue.Renewal {
     return sentNanos;
   }
 
+  Call call() {
+    return call;
+  }
+
   String describe() {
     return call.describe();
   }
@@ -316,7 +320,8 @@ final class PendingCall implements Overdue.Renewal {
     phase = Phase.SENT;
     noSpace = false;
     subject = message.subject();
-    sentNanos = clock.nanos();
+    long sent = clock.nanos();
+    sentNanos = sent;
     int attempt = ++attempts;
     undecided++;
     boolean answered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
@@ -324,24 +329,33 @@ final class PendingCall implements Overdue.Renewal {
     transport
         .request(message)
         .whenComplete(
-            (answer, failure) ->
-                mailbox.execute(() -> onAttemptComplete(attempt, answer, failure)));
+            (answer, failure) -> {
+              long took = clock.nanos() - sent;
+              mailbox.execute(() -> onAttemptComplete(attempt, took, answer, failure));
+            });
   }
 
   /** A Holdfast server answers every copy in full, so copies would only delay later replies. */
   private boolean isExtensionRead() {
     return call.effect() == Call.Effect.READ
         && subject.startsWith(ExtensionSubject.PREFIX)
-        && transport.serverKind() == Transport.ServerKind.HOLDFAST;
+        && isHoldfast();
+  }
+
+  private boolean isHoldfast() {
+    return transport.serverKind() == Transport.ServerKind.HOLDFAST;
   }
 
   private void onAttemptComplete(
-      int attempt, Transport.@Nullable Incoming answer, @Nullable Throwable failure) {
+      int attempt,
+      long tookNanos,
+      Transport.@Nullable Incoming answer,
+      @Nullable Throwable failure) {
     if (outcome.isDone()) {
       return;
     }
     if (answer != null) {
-      onReply(attempt, answer);
+      onReply(attempt, tookNanos, answer);
       return;
     }
     if (failure instanceof HoldfastException refused) {
@@ -356,7 +370,7 @@ final class PendingCall implements Overdue.Renewal {
     }
   }
 
-  private void onReply(int attempt, Transport.Incoming answer) {
+  private void onReply(int attempt, long tookNanos, Transport.Incoming answer) {
     Reply reply;
     try {
       reply = Reply.of(answer, undecided);
@@ -379,6 +393,8 @@ final class PendingCall implements Overdue.Renewal {
         retry(attempt);
         return;
       }
+    } else if (isHoldfast()) {
+      transport.answered(tookNanos);
     }
     outcome.complete(reply);
   }
@@ -449,7 +465,10 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Handles the end of a backoff or an attempt timeout. */
   private void due() {
-    if (phase.needsAttempt() || canRetry() || left() <= 0) {
+    if (phase == Phase.SENT && call.writeBytes() >= 0 && left() > 0 && transport.isSlow()) {
+      // The server answers every write, and would replicate a copy too.
+      dueIn(Math.min(left(), attemptNanos));
+    } else if (phase.needsAttempt() || canRetry() || left() <= 0) {
       attempt();
     } else {
       dueIn(left());

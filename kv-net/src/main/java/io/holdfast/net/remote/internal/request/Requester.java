@@ -111,6 +111,7 @@ public final class Requester implements CallSender, Transport.Listener {
     overdue.timer().fireNow();
     order.execute(order::removeFinished);
     lost.sweep();
+    overdue.leases().removeExpired();
   }
 
   /** Returns the adapter through which results reach the application. */
@@ -167,6 +168,9 @@ public final class Requester implements CallSender, Transport.Listener {
         (reply, failure) -> {
           try {
             finish(call, claim, started, failure);
+            if (failure == null) {
+              overdue.leases().answered(call, started, reply);
+            }
           } finally {
             completer.execute(() -> claim.complete(reply, failure));
           }

@@ -155,9 +155,14 @@ final class ConsumerSubscription {
   /** Unsubscribes and makes a best-effort attempt to delete the consumer. Idempotent. */
   void close() {
     if (open) {
-      open = false;
-      subscription.close();
+      abandon();
       transport.publish(request.deleteSubject());
     }
+  }
+
+  /** Unsubscribes, and leaves it to the server to delete the unused consumer. */
+  void abandon() {
+    open = false;
+    subscription.close();
   }
 }

@@ -29,6 +29,10 @@ final class IdleTimer {
     lastActiveNanos = scheduler.clock().nanos();
   }
 
+  long lastActiveNanos() {
+    return lastActiveNanos;
+  }
+
   /** Starts the timer, which fires at most once. */
   void start() {
     stop();

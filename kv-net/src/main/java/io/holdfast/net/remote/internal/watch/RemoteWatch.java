@@ -11,6 +11,7 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.LockWrites;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ListenerCall;
@@ -41,6 +42,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteWatch implements Watch {
   private static final Log log = Log.of(RemoteWatch.class);
+
+  private static final Duration MAX_DEFERRAL = Duration.ofSeconds(4);
+
+  /** Leaves time to resume within the 10 s of guarantee G33, which count from the fault. */
+  private static final Duration MAX_DEFERRED_SILENCE = Duration.ofSeconds(7);
+
+  private static final Duration DEFERRAL_STEP = Duration.ofMillis(250);
 
   private final WatchManager manager;
   private final String bucket;
@@ -97,7 +105,36 @@ final class RemoteWatch implements Watch {
 
   /** Restarts the watch, because deliveries may have been lost with the old connection. */
   void reconnected() {
-    mailbox.execute(this::restart);
+    mailbox.execute(
+        () -> {
+          if (feed != null && manager.transport().isSlow()) {
+            // The new server would have to look for the consumer's node, which has probably failed.
+            feed.abandon();
+          }
+          restartUnlessSlow(manager.scheduler().clock().nanos());
+        });
+  }
+
+  /**
+   * Lets the renewals go first while the servers are slow. Nobody may be waiting for the watch, as
+   * for its initial state or for a lock.
+   */
+  private void restartUnlessSlow(long reconnectedNanos) {
+    long now = manager.scheduler().clock().nanos();
+    long left =
+        Math.min(
+            MAX_DEFERRAL.toNanos() - (now - reconnectedNanos),
+            MAX_DEFERRED_SILENCE.toNanos() - (now - idleTimer.lastActiveNanos()));
+    if (left > 0
+        && manager.transport().isSlow()
+        && position.synced()
+        && options.filters().stream().noneMatch(LockWrites::isAwaited)) {
+      runLater(
+          Duration.ofNanos(Math.min(left, DEFERRAL_STEP.toNanos())),
+          () -> restartUnlessSlow(reconnectedNanos));
+    } else {
+      restart();
+    }
   }
 
   /** Restarts the watch if an error has swallowed the reply or timer that it waits for. */
@@ -399,15 +436,15 @@ final class RemoteWatch implements Watch {
   }
 
   private void scheduleRestart() {
-    release();
     failures++;
+    runLater(Duration.ofMillis(backoff.apply(Math.min(failures, 1000))), this::restart);
+  }
+
+  /** Drops the consumer, and runs {@code task} after a pause unless the watch has restarted. */
+  private void runLater(Duration pause, Runnable task) {
+    release();
     int expectedGeneration = ++generation;
-    retryTimer =
-        manager
-            .scheduler()
-            .schedule(
-                Duration.ofMillis(backoff.apply(Math.min(failures, 1000))),
-                () -> ifCurrent(expectedGeneration, this::restart));
+    retryTimer = manager.scheduler().schedule(pause, () -> ifCurrent(expectedGeneration, task));
   }
 
   private void ended(HoldfastException reason) {

@@ -6,23 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.remote.FakeTransport;
-import io.holdfast.net.remote.ForwardingTransport;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.Link;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
-import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,42 +49,12 @@ class FailoverSimulationTest {
       var random = new Random(seed * 0x9E3779B97F4A7C15L);
       this.servers = new SimulatedServers(scheduler, random);
       setUp.accept(servers);
-      var settings =
-          new ConnectionSettings(
-              options,
-              options.urls().stream().map(ServerUrl::of).toList(),
-              "servers",
-              Optional.empty(),
-              Optional.empty(),
-              false);
-      this.failover = new Failover<>(settings, servers, scheduler, random, this::reconnected);
-      this.requester = new Requester(transport(), scheduler, options, RemoteListener.NONE);
+      var client = new SimulatedClient(options, servers, scheduler, random);
+      this.failover = client.failover;
+      this.requester = client.requester;
       var started = failover.start();
       assertTrue(scheduler.runUntil(started::isDone, Duration.ofSeconds(1)), "not connected");
       scheduler.advance(Duration.ofMillis(random.nextInt(4000)));
-    }
-
-    private void reconnected() {
-      requester.reconnected();
-    }
-
-    private Transport transport() {
-      return new ForwardingTransport(new FakeTransport()) {
-        @Override
-        public CompletionStage<Incoming> request(Outgoing message) {
-          return current().request(message);
-        }
-
-        @Override
-        public boolean connected() {
-          return failover.isConnected();
-        }
-
-        @Override
-        public void checkServer(Overdue overdue) {
-          failover.check(overdue);
-        }
-      };
     }
 
     Link current() {

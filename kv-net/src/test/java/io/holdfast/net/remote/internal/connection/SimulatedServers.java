@@ -21,12 +21,16 @@ import java.util.stream.Stream;
 /**
  * The servers {@code n1} to {@code n3} in virtual time. The host {@code balancer} connects to each
  * in turn, the name {@code all} resolves to all three, and any other host drops its packets.
+ *
+ * <p>Each server works off one queue in steps of {@link #stepTime}. A write takes four steps on
+ * every server, a probe or a greeting one step, and a login two. Work for a closed connection
+ * counts too.
  */
 final class SimulatedServers implements ServerConnection.Factory<SimulatedServers.Link> {
   /** How a server behaves. */
   enum State {
     HEALTHY,
-    /** Answers nothing until it is healthy again. */
+    /** Accepts connections, but answers nothing until it is healthy again. */
     HUNG,
     /** Refuses connections. */
     DOWN,
@@ -37,6 +41,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   }
 
   private static final List<String> HOSTS = List.of("n1", "n2", "n3");
+  private static final Incoming COMMITTED = Incoming.of(Bytes.utf8("{\"committed\":true}"));
   private static final Duration POLL = Duration.ofMillis(20);
 
   final List<Link> links = new ArrayList<>();
@@ -47,6 +52,13 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** How long the handshake and login take after an immediate greeting. */
   Duration loginTime = Duration.ZERO;
 
+  /** Zero gives the servers unlimited capacity. */
+  Duration stepTime = Duration.ZERO;
+
+  int writes;
+  int probes;
+
+  private final Map<String, Long> busyUntilNanos = new HashMap<>();
   private final VirtualScheduler scheduler;
   private final Random random;
   private final Map<String, State> states = new HashMap<>();
@@ -77,6 +89,14 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
   Stream<Link> openLinks() {
     return links.stream().filter(link -> !link.closed);
+  }
+
+  /** Queues work on a server, and returns the time until it is done. */
+  private Duration enqueue(String host, int steps) {
+    long now = scheduler.clock().nanos();
+    long done = Math.max(now, busyUntilNanos.getOrDefault(host, now)) + steps * stepTime.toNanos();
+    busyUntilNanos.put(host, done);
+    return Duration.ofNanos(done - now);
   }
 
   @Override
@@ -153,6 +173,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     public CompletionStage<Health> open(Events events) {
       onClosed = events::closed;
       onAdvertised = events::advertised;
+      if (!stepTime.isZero()) {
+        return work(1).thenCompose(greeted -> work(2)).thenCompose(loggedIn -> probe());
+      }
       if (loginTime.isZero() || (state() != State.HEALTHY && state() != State.ISOLATED)) {
         return probe();
       }
@@ -160,10 +183,16 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       return answer(loginTime, () -> true, () -> true).thenCompose(loggedIn -> probe());
     }
 
+    private CompletionStage<Boolean> work(int steps) {
+      Duration time = state() == State.DOWN ? Duration.ZERO : enqueue(host, steps);
+      return answer(time, () -> state() != State.HUNG, () -> true);
+    }
+
     @Override
     public CompletionStage<Health> probe() {
+      probes++;
       return answer(
-          Duration.ZERO,
+          enqueue(host, 1),
           () -> state() != State.HUNG,
           () ->
               new Health(
@@ -174,12 +203,22 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     @Override
     public CompletionStage<Incoming> request(Outgoing message) {
-      return answer(writeTime, () -> state() == State.HEALTHY, () -> Incoming.of(Bytes.utf8("{}")));
+      writes++;
+      if (!closed && state() == State.HEALTHY) {
+        HOSTS.stream().filter(other -> !other.equals(host)).forEach(other -> enqueue(other, 4));
+      }
+      return answer(
+          writeTime.plus(enqueue(host, 4)), () -> state() == State.HEALTHY, () -> COMMITTED);
     }
 
     @Override
     public long progress() {
       return replies + (streaming ? scheduler.elapsed().toMillis() : 0);
+    }
+
+    @Override
+    public boolean isAccepted() {
+      return HOSTS.contains(host) && state() != State.DOWN;
     }
 
     @Override

@@ -1,0 +1,195 @@
+package io.holdfast.net.remote.internal.connection;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.Link;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.testkit.simulation.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** How long one client stays with a server that has been slow, in virtual time. */
+@Tag("G33")
+class SlowServerSimulationTest {
+  private static final Duration LEASE = ofSeconds(10);
+  private static final Duration LATE = ofMillis(1450);
+
+  /** The time for a login and a write after the client has decided to leave. */
+  private static final Duration SWITCH = ofMillis(150);
+
+  private static final Call WRITE =
+      new Call(
+              "write",
+              Call.Lane.RESERVED,
+              Call.Effect.IDEMPOTENT,
+              left -> new Outgoing("k", Bytes.EMPTY))
+          .writing(0);
+  private static final Call RENEWAL = WRITE.renewing(LEASE);
+
+  private final VirtualScheduler scheduler = new VirtualScheduler(1);
+  private final Random random = new Random(1);
+  private final SimulatedServers servers = new SimulatedServers(scheduler, random);
+  private SimulatedClient client = connect(RemoteOptions.to("n1"));
+
+  private SimulatedClient connect(RemoteOptions.Builder options) {
+    var connected = new SimulatedClient(options.build(), servers, scheduler, random);
+    assertTrue(scheduler.runUntil(connected.failover.start()::isDone, ofSeconds(1)));
+    return connected;
+  }
+
+  private CompletableFuture<?> await(Call call) {
+    var outcome = client.requester.send(call).toCompletableFuture();
+    assertTrue(scheduler.runUntil(outcome::isDone, ofSeconds(6)));
+    return outcome;
+  }
+
+  /** Has the call answered after {@code time}, and later ones promptly. */
+  private void answerAfter(Duration time, Call call) {
+    servers.writeTime = time;
+    assertFalse(await(call).isCompletedExceptionally());
+    servers.writeTime = Duration.ZERO;
+  }
+
+  private void becomeSlow() {
+    answerAfter(LATE, WRITE);
+    answerAfter(LATE, WRITE);
+  }
+
+  private void assertFailsOverAfter(Duration expected, State fault, Call call) {
+    servers.set(client.current().host, fault);
+    Duration start = scheduler.elapsed();
+    assertFalse(await(call).isCompletedExceptionally());
+    Duration took = scheduler.elapsed().minus(start);
+    assertTrue(took.minus(expected).abs().compareTo(ofMillis(450)) <= 0, took::toString);
+    assertTrue(fault != State.HUNG || took.compareTo(expected.plus(SWITCH)) <= 0, took::toString);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HUNG", "ISOLATED"})
+  void shouldLeaveASlowServerAfterTwiceTheLimit(State fault) {
+    becomeSlow();
+
+    assertFailsOverAfter(ofSeconds(3), fault, WRITE);
+  }
+
+  @Test
+  void shouldExtendTheLimitOnlyByTheTimeOfTheSlowestAnswer() {
+    answerAfter(ofMillis(750), WRITE);
+    answerAfter(ofMillis(600), WRITE);
+
+    assertFailsOverAfter(ofMillis(2250), State.HUNG, WRITE);
+  }
+
+  @Test
+  void shouldNotTakeOnePauseForSlowness() {
+    servers.writeTime = LATE;
+    var unused = client.requester.send(WRITE);
+    scheduler.advance(ofMillis(100));
+    answerAfter(LATE, WRITE);
+
+    assertFailsOverAfter(ofMillis(1500), State.HUNG, WRITE);
+  }
+
+  @Test
+  void shouldFailOverQuicklyAgainAfterAPromptAnswer() {
+    becomeSlow();
+    answerAfter(Duration.ZERO, WRITE);
+
+    assertFailsOverAfter(ofMillis(1500), State.HUNG, WRITE);
+  }
+
+  @Test
+  void shouldForgetOldLateAnswers() {
+    becomeSlow();
+    scheduler.advance(ofSeconds(10));
+    answerAfter(LATE, WRITE);
+
+    assertFailsOverAfter(ofMillis(1500), State.HUNG, WRITE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3500, 2500", "4000, 2000", "6000, 1500"})
+  void shouldLeaveASlowServerWhileAFailoverFitsTheLease(int sinceRenewalMillis, int millis) {
+    answerAfter(LATE, WRITE);
+    answerAfter(LATE, RENEWAL);
+    scheduler.advance(ofMillis(sinceRenewalMillis).minus(LATE));
+
+    assertFailsOverAfter(ofMillis(millis), State.HUNG, RENEWAL);
+  }
+
+  @Test
+  void shouldNotDelayARenewalWhoseDeadlineIsUnknown() {
+    becomeSlow();
+
+    assertFailsOverAfter(ofMillis(1500), State.HUNG, RENEWAL);
+  }
+
+  @Test
+  void shouldLeaveASlowServerWhileAFailoverFitsTheRequestTimeout() {
+    client = connect(RemoteOptions.to("n1").requestTimeout(ofSeconds(3)));
+    becomeSlow();
+
+    assertFailsOverAfter(ofMillis(1500), State.HUNG, WRITE);
+  }
+
+  @Test
+  void shouldNeitherProbeNorResendWhileASlowServerAnswers() {
+    becomeSlow();
+    int probes = servers.probes;
+    int writes = servers.writes;
+
+    answerAfter(ofMillis(1650), WRITE);
+
+    assertEquals(probes, servers.probes);
+    assertEquals(writes + 1, servers.writes);
+  }
+
+  @Test
+  void shouldResetASilentConnectionWhenACallFails() {
+    becomeSlow();
+    Link silent = client.current();
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+
+    assertTrue(await(WRITE).isCompletedExceptionally());
+    scheduler.advance(ofMillis(1));
+
+    assertTrue(silent.isClosed());
+  }
+
+  @Test
+  void shouldResetASilentConnectionOnCloseBeforeItIsProbed() {
+    becomeSlow();
+    servers.forgetConnections();
+    var unused = client.requester.send(WRITE);
+    scheduler.advance(ofSeconds(1));
+
+    assertTrue(client.failover.close().isDone());
+
+    assertTrue(client.current().isClosed());
+  }
+
+  @Test
+  void shouldNotConnectAgainToNodesThatAreTooBusyToGreet() {
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+    servers.set("n1", State.DOWN);
+
+    scheduler.advance(ofMillis(2900));
+
+    assertEquals(2, servers.openLinks().count());
+  }
+}

@@ -16,8 +16,10 @@ import io.micrometer.core.instrument.cumulative.CumulativeTimer;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.distribution.pause.PauseDetector;
 import io.micrometer.core.instrument.internal.DefaultLongTaskTimer;
+import io.micrometer.core.instrument.noop.NoopTimer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +73,35 @@ class LockMetersTest {
     world.settle();
 
     assertEquals(1, registry.get("holdfast.lock.duration").timer().count());
+  }
+
+  @Test
+  void shouldPassNoNegativeDurationWhenALostLockIsReleased() {
+    var amounts = new ArrayList<Long>();
+    var recording =
+        new SimpleMeterRegistry() {
+          @Override
+          protected Timer newTimer(
+              Meter.Id id, DistributionStatisticConfig config, PauseDetector pauses) {
+            return new NoopTimer(id) {
+              @Override
+              public void record(long amount, TimeUnit unit) {
+                if (id.getName().equals("holdfast.lock.duration")) {
+                  amounts.add(amount);
+                }
+              }
+            };
+          }
+        };
+    var timed = Locks.on(world.store, LocksOptions.on(world.time).meters(recording));
+    var held = world.get(timed.mutex("a").atMost(TTL).acquireAsync(TTL));
+    world.time.advance(TTL);
+
+    assertEquals(ReleaseOutcome.LOST, world.get(held.releaseAsync()));
+    world.settle();
+
+    assertEquals(1, amounts.size(), amounts::toString);
+    assertTrue(amounts.get(0) >= 0, amounts::toString);
   }
 
   @Test

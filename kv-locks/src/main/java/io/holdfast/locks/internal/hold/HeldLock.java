@@ -509,6 +509,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   private void stopTracking() {
     hold.end();
+    // Closing a lost hold stops the tracking a second time.
+    hold = LockListener.Span.NONE;
     if (!session.isPlain()) {
       lease.evictionMonitor().remove(attempt);
     }

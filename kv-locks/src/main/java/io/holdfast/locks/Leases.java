@@ -65,9 +65,10 @@ public interface Leases extends AutoCloseable {
 
   /**
    * Grants a lease. It is not renewed until you call {@link Lease#keepAlive} or {@link
-   * Lease#renew}. Cancelling the future revokes it.
+   * Lease#renew}. Cancelling the future revokes it. A lease that has expired by the time the store
+   * confirms it is requested once more.
    *
-   * @param ttl how long the lease lasts after the grant and after each renewal, 100 ms to one day
+   * @param ttl how long the lease lasts after its request and after each renewal, 100 ms to one day
    * @return a future with the lease; fails if the store stays unreachable for about {@code ttl} or
    *     {@link LocksOptions#leaseTtl()}, whichever is shorter
    * @throws io.holdfast.kv.InvalidArgumentException if {@code ttl} is out of range, or the store
@@ -78,7 +79,7 @@ public interface Leases extends AutoCloseable {
   /**
    * Calls {@link #grantAsync} and waits for the result.
    *
-   * @param ttl how long the lease lasts after the grant and after each renewal
+   * @param ttl how long the lease lasts after its request and after each renewal
    * @return the lease
    * @throws InterruptedException if interrupted while waiting; the lease is revoked
    */

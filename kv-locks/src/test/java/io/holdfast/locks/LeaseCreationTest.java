@@ -64,6 +64,37 @@ class LeaseCreationTest {
   }
 
   @Test
+  void shouldReplaceALeaseThatHasExpiredWhenTheStoreAnswers() {
+    var creations = alice.link.stall(CREATE);
+    var granted = leases.grantAsync(TTL);
+    world.time.advance(TTL);
+    alice.link.unstall(CREATE);
+
+    creations.remove().deliver();
+
+    Lease lease = world.get(granted);
+    lease.keepAlive();
+    world.time.advance(TTL.multipliedBy(2));
+    assertFalse(lease.safeFor().isZero());
+    assertEquals(List.of(lease.ref().key()), world.keys("lease.>"));
+  }
+
+  @Test
+  void shouldRepeatAGrantOnlyOnceIfTheStoreStaysSlow() {
+    var creations = alice.link.stall(CREATE);
+    var granted = leases.grantAsync(TTL);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      world.time.advance(TTL);
+      creations.remove().deliver();
+      world.settle();
+    }
+
+    assertTrue(granted.isDone());
+    assertTrue(creations.isEmpty());
+  }
+
+  @Test
   void shouldFailWhenTheLeaseEndsBeforeItsCreationIsConfirmed() {
     alice.link.failNext(CREATE, new AlreadyExistsException("an earlier request created it"));
 

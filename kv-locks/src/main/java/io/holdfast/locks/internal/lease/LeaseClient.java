@@ -68,7 +68,7 @@ public final class LeaseClient implements Leases {
     }
     session.requireTransactions("leases");
     CompletableFuture<Lease> result = session.futures.create();
-    session.post(() -> grant(ttl, result));
+    session.post(() -> grant(ttl, result, true));
     CompletableFuture<Lease> visible = session.context.around(result);
     var unused =
         visible.whenComplete(
@@ -91,7 +91,7 @@ public final class LeaseClient implements Leases {
     var unused = lease.revokeAsync();
   }
 
-  private void grant(Duration ttl, CompletableFuture<Lease> result) {
+  private void grant(Duration ttl, CompletableFuture<Lease> result, boolean mayRepeat) {
     if (closing) {
       fail(result, closedError());
       return;
@@ -99,6 +99,11 @@ public final class LeaseClient implements Leases {
     var lease = session.lease(newRecord(ttl, Purpose.LEASE));
     lease.whenReady(
         () -> {
+          // The TTL counts from the first request, so an outage can use it up.
+          if (mayRepeat && lease.term().ended() != null && !result.isDone()) {
+            grant(ttl, result, false);
+            return;
+          }
           var granted = new GrantedLease(this, lease);
           granted.start();
           session.runOutside(

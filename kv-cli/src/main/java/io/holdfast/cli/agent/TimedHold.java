@@ -3,6 +3,7 @@ package io.holdfast.cli.agent;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.internal.Exchange;
 import java.time.Duration;
@@ -191,10 +192,19 @@ final class TimedHold {
     fields.put("ttl_ms", request.ttl().toMillis());
     fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safe));
     fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(now + safe - arrivalNanos));
-    fields.put(
-        "receipt",
-        new Receipt(request.kind(), request.permits(), held.id(), request.name()).text());
+    fields.put("receipt", receipt(held).text());
     return Responses.json(200, fields);
+  }
+
+  private Receipt receipt(Claim held) {
+    return new Receipt(request.kind(), request.permits(), held.id(), request.name());
+  }
+
+  /** Returns the grant if an error has left it in the store, or else null. */
+  @Nullable Receipt leftToExpire() {
+    return claim instanceof Claim.Lock lock && HeldLock.isLeftToExpire(lock.hold())
+        ? receipt(lock)
+        : null;
   }
 
   private void expire() {

@@ -34,6 +34,9 @@ final class TimedHolds {
   /** Why recent holds ended, oldest first. A late retry of their acquire must not take another. */
   private final Map<String, String> ended = new LinkedHashMap<>();
 
+  /** The grants of those holds that an error has left in the store for their callers' deadlines. */
+  private final Map<String, Receipt> leftToExpire = new HashMap<>();
+
   private boolean stopping;
 
   TimedHolds(Clients clients, Loop loop, Runnable onEnd) {
@@ -100,6 +103,7 @@ final class TimedHolds {
         confirmed.whenCompleteAsync(
             (outcome, retriedUntilTheLeaseEnds) -> {
               timer.cancel();
+              free(hold.leftToExpire());
               exchange.respond(released(true));
             },
             loop);
@@ -108,6 +112,7 @@ final class TimedHolds {
   private void releaseEnded(Exchange exchange, String id, @Nullable Receipt receipt) {
     String reason = ended.getOrDefault(id, UNKNOWN);
     if (!reason.equals(UNKNOWN)) {
+      free(leftToExpire.get(id));
       exchange.respond(released(reason.equals(RELEASED)));
       return;
     }
@@ -129,6 +134,13 @@ final class TimedHolds {
                 loop);
   }
 
+  /** A caller that releases has no deadline left to protect. After a failure, the grant expires. */
+  private void free(@Nullable Receipt grant) {
+    if (grant != null) {
+      var unused = clients.release(grant);
+    }
+  }
+
   private static Answer released(boolean held) {
     return Responses.json(200, Map.of("released", held));
   }
@@ -148,11 +160,17 @@ final class TimedHolds {
   }
 
   private void remove(String id, @Nullable String reason) {
-    holds.remove(id);
+    TimedHold hold = holds.remove(id);
     if (reason != null) {
       ended.put(id, reason);
+      Receipt grant = hold == null ? null : hold.leftToExpire();
+      if (grant != null) {
+        leftToExpire.put(id, grant);
+      }
       if (ended.size() > MAX_HOLDS) {
-        ended.remove(ended.keySet().iterator().next());
+        String oldest = ended.keySet().iterator().next();
+        ended.remove(oldest);
+        leftToExpire.remove(oldest);
       }
     }
     onEnd.run();

@@ -1,11 +1,13 @@
 package io.holdfast.cli.agent;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.testkit.Eventually;
 import java.net.InetAddress;
@@ -70,6 +72,31 @@ class AgentErrorTest {
 
       assertTrue(busy.tryAcquire(LONG).isPresent());
       assertTrue(running.locks.mutex("a").tryAcquire().isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldFreeOnlyTheLockThatItsCallerReleases(boolean withReceipt) throws Exception {
+    try (var running = new RunningAgent()) {
+      restartFailing(running, LONG.multipliedBy(4));
+      running.locks.mutex("busy").acquire(LONG);
+      var grant = running.call("POST /v1/acquire/locks/a?id=holder").ok();
+      running.call("POST /v1/acquire/locks/b?id=neighbour").ok();
+      failing.set(true);
+      running.call("POST /v1/acquire/locks/busy?wait=300ms");
+      Eventually.until(
+          LONG,
+          "the loss",
+          () -> running.call("POST /v1/renew/holder").fields().toString().contains("on purpose"));
+
+      String query = withReceipt ? "?receipt=" + grant.get("receipt") : "";
+      assertEquals(false, running.call("POST /v1/release/holder" + query).ok().get("released"));
+
+      var next = running.locks.mutex("a").acquire(LONG);
+      running.call("POST /v1/release/holder" + query).ok();
+      assertTrue(running.locks.mutex("b").tryAcquire(Duration.ofMillis(500)).isEmpty());
+      assertEquals(ReleaseOutcome.RELEASED, next.release());
     }
   }
 

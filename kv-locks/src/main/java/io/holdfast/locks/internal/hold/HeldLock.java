@@ -378,6 +378,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     }
   }
 
+  /** Returns whether an error has ended the hold's lease, so that a release may free nothing. */
+  public static boolean isLeftToExpire(Hold hold) {
+    return hold instanceof HeldLock own && own.lease.expiresAfterError();
+  }
+
   /**
    * Returns a future that completes once the hold is known to be held or not. After a long step of
    * the wall clock only a renewal can tell, and work that was protected must not be reported lost.

@@ -34,7 +34,7 @@ import org.slf4j.event.Level;
 /**
  * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees
  * G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread
- * may call {@link #term}, {@link #alive} and {@link #status}.
+ * may call {@link #term}, {@link #alive}, {@link #status} and {@link #expiresAfterError}.
  */
 public final class SessionLease {
   private static final Log log = Log.of(SessionLease.class);
@@ -65,7 +65,7 @@ public final class SessionLease {
   private volatile boolean atRisk;
   private Phase phase = Phase.CREATING;
   private boolean bucketReopened;
-  private boolean expiresAfterError;
+  private volatile boolean expiresAfterError;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;

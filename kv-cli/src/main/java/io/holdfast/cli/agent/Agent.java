@@ -78,6 +78,17 @@ final class Agent implements StreamService, AutoCloseable {
     return LOOPBACK.matcher(host).matches();
   }
 
+  /** Returns an action for any thread, which closes the views that no request is using. */
+  Runnable memoryRelief() {
+    // Created in advance, because the action runs when the heap is full.
+    Runnable closeUnused =
+        () -> {
+          clients.views.closeUnused();
+          clients.groups.closeUnused();
+        };
+    return () -> loop.execute(closeUnused);
+  }
+
   /** Starts serving and returns the URL. */
   String listen(ListenAddress address) {
     listener = listen(address, MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT);

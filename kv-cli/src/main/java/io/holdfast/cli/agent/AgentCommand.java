@@ -98,7 +98,7 @@ public final class AgentCommand implements Callable<Integer> {
         String url = listen(agent, address);
         var halt = new Halt("watch less data");
         halt.prepare();
-        HeapMonitor.start(halt, FULL_HEAP_GRACE);
+        HeapMonitor.start(halt, FULL_HEAP_GRACE, agent.memoryRelief());
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "holdfast-shutdown"));
         spec.commandLine()
             .getOut()

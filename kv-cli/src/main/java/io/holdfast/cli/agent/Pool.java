@@ -37,7 +37,7 @@ final class Pool<K, V> {
   /** Returns the client for a key. The caller must {@linkplain Entry#giveBack give it back}. */
   Entry borrow(K key) {
     if (entries.size() >= MAX_SIZE && !entries.containsKey(key)) {
-      List.copyOf(entries.values()).forEach(Entry::closeIfUnused);
+      closeUnused();
       if (entries.size() >= MAX_SIZE) {
         throw new OverloadedException(
             "the agent serves at most " + MAX_SIZE + " " + what + " at once: use fewer");
@@ -47,6 +47,13 @@ final class Pool<K, V> {
     entry.users++;
     entry.idleTimer.cancel();
     return entry;
+  }
+
+  /** Closes the clients that are not in use. It links no lambda, because the heap may be full. */
+  void closeUnused() {
+    for (Entry entry : List.copyOf(entries.values())) {
+      entry.closeIfUnused();
+    }
   }
 
   /** Empties the pool, and returns the clients that are not in use. */

@@ -234,7 +234,7 @@ public final class ServerCommand implements Callable<Integer> {
         Runtime.getRuntime()
             .addShutdownHook(
                 new Thread(() -> stop(requireNonNull(running.get())), "holdfast-shutdown"));
-        HeapMonitor.start(halt, Duration.ZERO);
+        HeapMonitor.start(halt, Duration.ZERO, () -> {});
       }
       // Warn only after a successful start, so that a failed start prints just its error.
       warn(config);

@@ -18,15 +18,21 @@ public final class HeapMonitor implements Runnable {
   private final Runtime runtime = Runtime.getRuntime();
   private final Halt halt;
   private final long graceNanos;
+  private final Runnable relief;
 
-  private HeapMonitor(Halt halt, Duration grace) {
+  private HeapMonitor(Halt halt, Duration grace, Runnable relief) {
     this.halt = halt;
     this.graceNanos = grace.toNanos();
+    this.relief = relief;
   }
 
-  /** Starts a monitor that halts once the heap has been full for {@code grace}. */
-  public static void start(Halt halt, Duration grace) {
-    var thread = new Thread(new HeapMonitor(halt, grace), "holdfast-heap");
+  /**
+   * Starts a monitor that halts once the heap has been full for {@code grace}.
+   *
+   * @param relief frees memory, repeatedly in the second half of that time; must not block
+   */
+  public static void start(Halt halt, Duration grace, Runnable relief) {
+    var thread = new Thread(new HeapMonitor(halt, grace, relief), "holdfast-heap");
     thread.setDaemon(true);
     thread.start();
   }
@@ -61,12 +67,24 @@ public final class HeapMonitor implements Runnable {
   private boolean staysFull() throws InterruptedException {
     long startNanos = System.nanoTime();
     while (isFull()) {
-      if (System.nanoTime() - startNanos >= graceNanos) {
+      long fullNanos = System.nanoTime() - startNanos;
+      if (fullNanos >= graceNanos) {
         return true;
+      }
+      if (fullNanos >= graceNanos / 2) {
+        relieve();
       }
       Thread.sleep(COLLECTION_MILLIS);
     }
     return false;
+  }
+
+  private void relieve() {
+    try {
+      relief.run();
+    } catch (OutOfMemoryError full) {
+      // The next round tries again.
+    }
   }
 
   /** A soft reference is also cleared by age, so garbage must not count. */

@@ -6,11 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.Holdfast;
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class AgentHeapTest {
+  private static final int MAX_BUCKETS = 200;
+
   @TempDir Path directory;
 
   @Test
@@ -46,6 +53,46 @@ class AgentHeapTest {
       } finally {
         agent.destroyForcibly().waitFor();
       }
+    }
+  }
+
+  @Test
+  void shouldCloseUnusedViewsInsteadOfExiting() throws Exception {
+    Path errors = directory.resolve("errors");
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      Process agent =
+          ChildJvm.with("-Xmx40m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+              .process(Holdfast.class, "agent", "--port", "0", "--url", node.url().orElseThrow())
+              .redirectError(errors.toFile())
+              .start();
+      try {
+        String watch =
+            agent.inputReader().readLine().replace("listening on ", "") + "/v1/watch/settings/";
+        Eventually.until(Duration.ofSeconds(30), "the first view", () -> loads(node, watch, 0));
+        int loaded = 1;
+        while (loaded < MAX_BUCKETS && loads(node, watch, loaded)) {
+          loaded++;
+        }
+        assertTrue(loaded < MAX_BUCKETS, "the heap did not fill");
+
+        assertFalse(agent.waitFor(15, TimeUnit.SECONDS), Files.readString(errors));
+        Eventually.until(Duration.ofSeconds(30), "a view", () -> loads(node, watch, 0));
+      } finally {
+        agent.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  /** Writes a large bucket, and returns whether the agent serves it. */
+  private static boolean loads(HoldfastNode node, String watch, int number) throws Exception {
+    String bucket = "large-" + number;
+    node.store().openOrCreateBucket(BucketConfig.of(bucket)).put("key", "x".repeat(400_000));
+    var request = URI.create(watch + bucket).toURL().openConnection(Proxy.NO_PROXY);
+    request.setReadTimeout(6_000);
+    try (var body = request.getInputStream()) {
+      return body.readAllBytes().length > 0;
+    } catch (IOException failed) {
+      return false;
     }
   }
 

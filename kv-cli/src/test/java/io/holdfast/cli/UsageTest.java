@@ -143,6 +143,7 @@ class UsageTest {
         "kv edit b | nothing to change: specify a setting",
         "kv edit b --history 65 | --history must be 1 to 64, got 65",
         "lock a --conflict-exit-code 256 -- true | --conflict-exit-code must be 0 to 255, got 256",
+        "lock a --at-least 366d -- true | --at-least must be",
         "kv add b --history 65 | --history must be 1 to 64, got 65",
         "kv add b --max-value 0 | --max-value must be at least 1, got 0",
         "kv add b --max-bytes 0 | --max-bytes must be at least 1, got 0",

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Spec;
     })
 public final class LockCommand implements Callable<Integer> {
   private static final Duration MAX_WAIT = Duration.ofDays(365);
+  private static final Duration MAX_AT_LEAST = Duration.ofDays(365);
   private static final int MAX_STATUS = 255;
 
   /** Longer than an uncontended acquire, so the waiting message appears only under contention. */
@@ -83,6 +85,15 @@ public final class LockCommand implements Callable<Integer> {
 
   @Option(names = "--try", description = "Fail immediately if the lock is not free.")
   private boolean noWait;
+
+  @Option(
+      names = "--at-least",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description =
+          "Keep the lock for this long, at most 365d, even if COMMAND ends sooner. With --try, a"
+              + " cron job then runs on only one host. Not available on a NATS server.")
+  private @Nullable Duration atLeast;
 
   @Option(
       names = "--conflict-exit-code",
@@ -137,6 +148,9 @@ public final class LockCommand implements Callable<Integer> {
       throw new InvalidArgumentException("--try and --wait cannot be used together: choose one");
     }
     Limits.check("--wait", wait, Duration.ofMillis(1), MAX_WAIT);
+    if (atLeast != null) {
+      Limits.check("--at-least", atLeast, Duration.ofMillis(1), MAX_AT_LEAST);
+    }
     lease.check();
     Limits.check("--conflict-exit-code", conflictExitCode, 0, MAX_STATUS);
     Limits.check("--lost-exit-code", lostExitCode, 1, MAX_STATUS);
@@ -149,7 +163,7 @@ public final class LockCommand implements Callable<Integer> {
   }
 
   private Optional<MutexHandle> acquire(Locks locks) throws InterruptedException {
-    Mutex mutex = locks.mutex(name());
+    Mutex mutex = atLeast == null ? locks.mutex(name()) : locks.mutex(name()).atLeast(atLeast);
     if (noWait) {
       return mutex.tryAcquire();
     }

@@ -439,6 +439,17 @@ class LockCommandIT {
         0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
   }
 
+  @Test
+  void shouldKeepTheLockForItsMinimumTimeAfterTheCommandHasEnded() throws Exception {
+    Process first = lock("nightly", "--try", "--at-least", "10m", "--", "echo", "ran");
+    assertEquals("ran", firstLine(first));
+    assertEquals(0, first.waitFor(), () -> errors(first));
+
+    Process second = lock("nightly", "--try", "--at-least", "10m", "--", "echo", "ran");
+    assertEquals(ExitCode.REFUSED, second.waitFor(), () -> errors(second));
+    assertTrue(errors(second).contains("minimum hold time"), errors(second));
+  }
+
   private Process lock(String name, String... rest) throws IOException {
     var command = new ArrayList<String>();
     command.addAll(List.of(LAUNCHER.toString(), "lock", "--url", server.url(), name));

@@ -23,9 +23,12 @@ public final class CliProcess {
 
   /**
    * Builds a {@code holdfast} command with this process's JVM options; stderr goes to {@code log}.
+   * It does not inherit the shell's login, which is meant for another server.
    */
   public static ProcessBuilder client(Path log, List<String> arguments) {
-    return command("HOLDFAST_JVM", "-XX:+UseSerialGC -Xmx256m", log, arguments);
+    var client = command("HOLDFAST_JVM", "-XX:+UseSerialGC -Xmx256m", log, arguments);
+    client.environment().keySet().removeIf(name -> name.matches(LoginOptions.VARIABLES));
+    return client;
   }
 
   /** Builds a {@code holdfast server} command with the launcher's JVM options for servers. */

@@ -22,6 +22,9 @@ import picocli.CommandLine.Option;
  * because other users of the machine can see arguments.
  */
 final class LoginOptions {
+  /** Matches the name of each environment variable that these options read. */
+  static final String VARIABLES = "HOLDFAST_(USER|PASSWORD|TOKEN|NKEY|CREDS|JS_DOMAIN|TLS_.*)";
+
   @Option(
       names = "--user",
       paramLabel = "NAME",

@@ -129,9 +129,27 @@ class DemoIT {
   }
 
   /** Returns the output of the demo, which must succeed. */
+  @Test
+  @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  void shouldIgnoreTheLoginVariablesOfTheShell() throws Exception {
+    var demo =
+        new ProcessBuilder(ServerProcess.command("demo", "--workers", "2", "--rounds", "20"));
+    for (String name :
+        "USER PASSWORD TOKEN NKEY CREDS JS_DOMAIN TLS_CA TLS_CERT TLS_KEY".split(" ", -1)) {
+      demo.environment().put("HOLDFAST_" + name, "other");
+    }
+
+    String shown = passes(demo);
+
+    assertTrue(shown.contains("✓ the count is 40"), shown);
+  }
+
   private static String passes(String... arguments) throws Exception {
-    Process demo =
-        new ProcessBuilder(ServerProcess.command(arguments)).redirectErrorStream(true).start();
+    return passes(new ProcessBuilder(ServerProcess.command(arguments)));
+  }
+
+  private static String passes(ProcessBuilder command) throws Exception {
+    Process demo = command.redirectErrorStream(true).start();
     String shown = new String(demo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, demo.waitFor(), shown);
     return shown;

@@ -7,7 +7,10 @@ import io.holdfast.schedule.Jobs;
 import io.holdfast.schedule.internal.model.LocalJobs;
 import io.holdfast.spring.internal.store.HoldfastProperties.JobSettings;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
@@ -37,6 +40,9 @@ public final class JobsLifecycle implements SmartLifecycle {
     if (declared.length > 0 || configured) {
       JobOptions options = settings.spread() ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT;
       Jobs jobs = context.getBean(Jobs.class);
+      if (context.getBeanNamesForType(Job.class).length == 0 && isStartedByAncestor(jobs)) {
+        return;
+      }
       if (configured) {
         jobs.start(limit == null ? options : options.maxConcurrentRuns(limit), declared);
       } else {
@@ -45,6 +51,13 @@ public final class JobsLifecycle implements SmartLifecycle {
       }
       started = jobs;
     }
+  }
+
+  /** A child context inherits the jobs, but the context that started them runs and drains them. */
+  private boolean isStartedByAncestor(Jobs jobs) {
+    return Stream.iterate(context.getParent(), Objects::nonNull, ApplicationContext::getParent)
+        .flatMap(each -> each.getBeansOfType(JobsLifecycle.class, false, false).values().stream())
+        .anyMatch(each -> jobs.equals(each.started));
   }
 
   /** Runs an action once the started scheduler has a job, which the application may add later. */

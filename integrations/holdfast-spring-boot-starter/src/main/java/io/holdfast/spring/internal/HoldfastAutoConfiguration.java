@@ -103,7 +103,7 @@ public class HoldfastAutoConfiguration {
         ClassUtils.isPresent(
             "org.springframework.integration.support.locks.LockRegistry", context.getClassLoader());
     return Locks.on(
-        store,
+        StoreConfiguration.requireReal(store),
         registry ? integrations.detectingCollisions(options, context.getEnvironment()) : options);
   }
 
@@ -124,7 +124,9 @@ public class HoldfastAutoConfiguration {
   @ConditionalOnMissingBean
   Elections holdfastElections(
       KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
-    return Elections.on(store, defaults.options().bucket(properties.leader().bucket()));
+    return Elections.on(
+        StoreConfiguration.requireReal(store),
+        defaults.options().bucket(properties.leader().bucket()));
   }
 
   @Bean

@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.method.ActiveHolds;
 import io.holdfast.spring.internal.method.ApplicationLeader;
 import io.holdfast.spring.internal.registry.MutexLockRegistry;
 import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.store.StoreConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -53,7 +54,7 @@ class IntegrationsConfiguration {
         Environment environment) {
       var options = defaults.options().bucket(properties.locks().bucket());
       return HoldfastLockProvider.on(
-          store,
+          StoreConfiguration.requireReal(store),
           integrations.detectingCollisions(options, environment),
           integrations.names().name());
     }

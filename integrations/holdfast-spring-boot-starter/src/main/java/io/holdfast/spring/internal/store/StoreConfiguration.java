@@ -21,6 +21,17 @@ public class StoreConfiguration {
   private static final SingletonSupplier<KeyValueStore> SHARED =
       SingletonSupplier.of(() -> InMemoryStore.open());
 
+  /** Returns the store, unless it is a mock, on which no lock client can start. */
+  public static KeyValueStore requireReal(KeyValueStore store) {
+    if (store.capabilities() == null) {
+      throw new SetupException(
+          "Cannot create Holdfast's lock clients: the KeyValueStore bean seems to be a mock.",
+          "Use @MockitoSpyBean with holdfast.embedded.shared=true, or keep the mock and set"
+              + " holdfast.enabled=false.");
+    }
+    return store;
+  }
+
   @Bean(destroyMethod = "")
   @ConditionalOnProperty("holdfast.embedded.shared")
   KeyValueStore holdfastSharedStore(HoldfastProperties properties) {

@@ -19,6 +19,7 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StartPhase;
 import io.holdfast.spring.internal.store.StoreConfiguration;
+import io.holdfast.spring.internal.store.SupportedBoot;
 import io.holdfast.spring.internal.task.JobsLifecycle;
 import io.holdfast.spring.internal.task.KeepAlive;
 import io.holdfast.spring.internal.task.PartitionedMethods;
@@ -36,6 +37,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
@@ -45,6 +47,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Provides the store and the recipes. Each backs off if the application defines its own bean. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
+@Conditional(SupportedBoot.class)
 @EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
   StoreConfiguration.class,

@@ -7,6 +7,7 @@ import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.spring.internal.store.ClientSettings;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
+import io.holdfast.spring.internal.store.SupportedBoot;
 import java.io.File;
 import java.time.Duration;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -40,6 +41,7 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
       if (!properties.enabled() || properties.url().isEmpty()) {
         return;
       }
+      SupportedBoot.require();
       RemoteOptions client = ClientSettings.of(properties).build();
       try (var view =
           ConfigView.connecting(

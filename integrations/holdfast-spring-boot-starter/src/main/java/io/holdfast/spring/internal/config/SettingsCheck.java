@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.internal.logging.Printable;
+import io.holdfast.spring.internal.store.SupportedBoot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +88,11 @@ final class SettingsCheck {
       return beans.getBean(name, ConversionService.class);
     }
     var standard = new ApplicationConversionService();
-    ApplicationConversionService.addBeans(standard, beans, ConfigurationPropertiesBinding.VALUE);
+    try {
+      ApplicationConversionService.addBeans(standard, beans, ConfigurationPropertiesBinding.VALUE);
+    } catch (NoSuchMethodError beforeBoot35) {
+      throw SupportedBoot.tooOld();
+    }
     return standard;
   }
 

@@ -51,11 +51,26 @@ final class LockRequests {
     } catch (InterruptedException e) {
       throw interrupted(key, e);
     } catch (RuntimeException e) {
-      failed(wait, e);
-      throw e;
+      RuntimeException failure = withPoolAdvice(e);
+      failed(wait, failure);
+      throw failure;
     } finally {
       wait.stop();
     }
+  }
+
+  /** The new exception has no cause, because that would make {@code isBusy} false. */
+  private static RuntimeException withPoolAdvice(RuntimeException failure) {
+    if (failure instanceof LockTimeoutException timeout
+        && timeout.isBusy()
+        && InsideAdvice.joinable().stream().anyMatch(each -> !each.connections.isEmpty())) {
+      String message =
+          timeout.getMessage()
+              + "; this call waited inside a transaction, and such waiters can use up the"
+              + " connection pool that the holder needs: take the lock before the transaction begins";
+      return new LockTimeoutException(message, timeout.lock(), timeout.timeout(), null);
+    }
+    return failure;
   }
 
   /** Cancelling the future withdraws the request, and releases a grant that raced with it. */

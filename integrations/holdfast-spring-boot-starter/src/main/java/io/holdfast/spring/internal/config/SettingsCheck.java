@@ -147,7 +147,16 @@ final class SettingsCheck {
         if (target.fromFactory) {
           binder.bind(target.prefix, Bindable.of(target.type), handler(target));
         } else {
-          binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
+          // A validator that refuses the values in use needs more than a scratch instance has.
+          boolean validates =
+              OwnValidator.appliesTo(target, context.getBeanFactory())
+                  && OwnValidator.errors(target, freshInstance(target)).isEmpty();
+          Object scratch =
+              binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
+          List<String> errors = validates ? OwnValidator.errors(target, scratch) : List.of();
+          if (!errors.isEmpty()) {
+            problems.put(target, String.join("; ", errors));
+          }
         }
       } catch (BindException e) {
         // A bean with injected dependencies has no scratch instance.
@@ -209,7 +218,6 @@ final class SettingsCheck {
             .createBean(ClassUtils.resolveClassName(BEAN_VALIDATION, loader));
   }
 
-  /** Reports are stored and logged, so a message that may quote a secret is left out. */
   private static String describe(BindException failure) {
     Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
     if (cause instanceof BindValidationException invalid) {
@@ -224,8 +232,11 @@ final class SettingsCheck {
           .sorted()
           .collect(Collectors.joining("; "));
     }
-    String key = failure.getName().toString();
-    String why = String.valueOf(Printable.message(cause));
+    return invalid(failure.getName().toString(), String.valueOf(Printable.message(cause)));
+  }
+
+  /** Reports are stored and logged, so a message that may quote a secret is left out. */
+  static String invalid(String key, String why) {
     return "'"
         + key
         + "' is invalid"

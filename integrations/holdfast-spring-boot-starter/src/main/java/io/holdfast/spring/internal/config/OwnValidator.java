@@ -1,0 +1,57 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.validation.BeanPropertyBindingResult;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.ObjectError;
+import org.springframework.validation.Validator;
+
+/** Runs the check of a properties bean that implements {@link Validator}. */
+final class OwnValidator {
+  private OwnValidator() {}
+
+  /**
+   * Returns whether the bean has a validator that judges a scratch instance like the bean itself.
+   * Until the bean exists, its validator may refuse valid values because other beans are missing.
+   */
+  static boolean appliesTo(Target target, ConfigurableListableBeanFactory beans) {
+    if (!Validator.class.isAssignableFrom(target.type())
+        || target.fromFactory()
+        || !beans.containsSingleton(target.bean())) {
+      return false;
+    }
+    var definition = beans.getBeanDefinition(target.bean());
+    return !Defaults.isInitialized(target.type(), definition)
+        && (definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT
+            || Stream.of(target.type().getDeclaredConstructors())
+                .allMatch(constructor -> constructor.getParameterCount() == 0));
+  }
+
+  /** Returns the errors, or none if the validator throws, because it may lack the bean's state. */
+  static List<String> errors(Target target, @Nullable Object scratch) {
+    if (!(scratch instanceof Validator validator)) {
+      return List.of();
+    }
+    var errors = new BeanPropertyBindingResult(scratch, target.prefix().toString());
+    try {
+      if (validator.supports(target.type())) {
+        validator.validate(scratch, errors);
+      }
+    } catch (RuntimeException noVerdict) {
+      return List.of();
+    }
+    return errors.getAllErrors().stream().map(OwnValidator::describe).toList();
+  }
+
+  private static String describe(ObjectError error) {
+    String field = error instanceof FieldError named ? "." + named.getField() : "";
+    String why = Objects.toString(error.getDefaultMessage(), String.valueOf(error.getCode()));
+    return SettingsCheck.invalid(error.getObjectName() + field, why);
+  }
+}

@@ -1,0 +1,199 @@
+package io.holdfast.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.holdfast.config.ConfigValue;
+import io.holdfast.config.ConfigWriter;
+import io.holdfast.config.Fleet;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.validation.Errors;
+import org.springframework.validation.Validator;
+
+/** What an instance reports about a change is true of its beans. */
+@Timeout(60)
+@Tag("extended")
+class SettingStatusTest {
+  private static final Duration LONG = Duration.ofSeconds(20);
+
+  private HoldfastNode node;
+  private ConfigWriter writer;
+
+  @BeforeEach
+  void startNode() throws Exception {
+    node = HoldfastNode.builder().memory().listen(0).start();
+    writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
+  }
+
+  @AfterEach
+  void stopNode() {
+    node.close();
+  }
+
+  private ConfigurableApplicationContext start(Class<?> beans) {
+    return Applications.start(
+        beans, Applications.url(node), "spring.config.import=holdfast:shop", "holdfast.owner=a");
+  }
+
+  private List<String> rejections() throws InterruptedException {
+    return Fleet.of(node.store(), "shop").instances().stream()
+        .flatMap(each -> each.refusals().values().stream())
+        .map(ConfigValue.Rejection::reason)
+        .toList();
+  }
+
+  private List<String> awaitRejections() throws Exception {
+    Eventually.until(LONG, "the rejection", () -> !rejections().isEmpty());
+    return rejections();
+  }
+
+  private static void awaitValue(ConfigurableApplicationContext context, String key, String value)
+      throws Exception {
+    Applications.await(key, () -> value.equals(context.getEnvironment().getProperty(key)));
+  }
+
+  static class Sized {
+    private volatile int size = 1;
+
+    public int getSize() {
+      return size;
+    }
+
+    public void setSize(int size) {
+      this.size = size;
+    }
+  }
+
+  @ConfigurationProperties("pool")
+  static class Pool extends Sized implements Validator {
+    int max() {
+      return 10;
+    }
+
+    @Override
+    public boolean supports(Class<?> type) {
+      return Pool.class.isAssignableFrom(type);
+    }
+
+    @Override
+    public void validate(Object target, Errors errors) {
+      if (getSize() > max()) {
+        errors.rejectValue("size", "large", getSize() + " exceeds " + max());
+      }
+    }
+  }
+
+  @ConfigurationProperties("login")
+  record Login(String password) implements Validator {
+    @Override
+    public boolean supports(Class<?> type) {
+      return type == Login.class;
+    }
+
+    @Override
+    public void validate(Object target, Errors errors) {
+      if (password != null && password.length() < 8) {
+        errors.rejectValue("password", "short", password + " is too short");
+      }
+    }
+  }
+
+  @ConfigurationProperties("injected")
+  static class InjectedPool extends Pool {
+    @Value("100")
+    int limit = 1;
+
+    @Override
+    int max() {
+      return limit;
+    }
+  }
+
+  /** Gets its limit from a post-processor, which no copy passes through. */
+  @ConfigurationProperties("adjusted")
+  static class AdjustedPool extends Pool {
+    int limit;
+
+    @Override
+    int max() {
+      return limit;
+    }
+  }
+
+  @EnableConfigurationProperties({Pool.class, Login.class, InjectedPool.class})
+  static class Validating {}
+
+  @EnableConfigurationProperties(AdjustedPool.class)
+  static class Adjusting {
+    @Bean
+    static BeanPostProcessor limits() {
+      return new EarlyLimits();
+    }
+  }
+
+  static class EarlyLimits implements InstantiationAwareBeanPostProcessor {
+    @Override
+    public boolean postProcessAfterInstantiation(Object bean, String name) {
+      if (bean instanceof AdjustedPool pool) {
+        pool.limit = 100;
+      }
+      return true;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "pool.size, 11, 'pool.size' is invalid: 11 exceeds 10",
+        "login.password, abc, 'login.password' is invalid"
+      })
+  void shouldRejectWhatTheValidatorOfABeanRefuses(String key, String value, String reason)
+      throws Exception {
+    try (var context = start(Validating.class)) {
+      writer.edit().put(key, value).commit();
+
+      assertEquals(List.of(reason), awaitRejections());
+      assertNull(context.getEnvironment().getProperty(key));
+    }
+  }
+
+  @Test
+  void shouldAcceptValidValuesAndThoseThatOnlyAnInjectedValueAllows() throws Exception {
+    try (var context = start(Validating.class)) {
+      writer.edit().put("pool.size", 10).put("injected.size", 50).commit();
+
+      awaitValue(context, "injected.size", "50");
+    }
+  }
+
+  @Test
+  void shouldIgnoreAValidatorThatRefusesACopyWithTheValuesInUse() throws Exception {
+    writer.edit().put("adjusted.size", 20).commit();
+    try (var context = start(Adjusting.class)) {
+      assertEquals(20, context.getBean(AdjustedPool.class).getSize());
+
+      writer.edit().put("adjusted.size", 30).commit();
+
+      awaitValue(context, "adjusted.size", "30");
+    }
+  }
+}

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.holdfast.config.ConfigValue;
@@ -9,6 +10,7 @@ import io.holdfast.config.Fleet;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Value;
@@ -195,5 +198,59 @@ class SettingStatusTest {
 
       awaitValue(context, "adjusted.size", "30");
     }
+  }
+
+  @ConfigurationProperties("sale")
+  static class Sale {
+    static volatile boolean active;
+    static volatile int percent;
+
+    public void setActive(boolean value) {
+      active = value;
+    }
+
+    public void setPercent(int value) {
+      percent = value;
+    }
+  }
+
+  @EnableConfigurationProperties(Sale.class)
+  static class Selling {}
+
+  @BeforeEach
+  void resetStaticFields() {
+    Sale.active = false;
+    Sale.percent = 0;
+  }
+
+  @Test
+  void shouldLeaveOnlyAcceptedValuesInStaticFields() throws Exception {
+    writer.edit().put("sale.percent", 5).commit();
+    var context = start(Selling.class);
+    try (context) {
+      writer.edit().put("sale.active", true).put("sale.percent", "half").commit();
+      awaitRejections();
+      Applications.await("the old values", () -> !Sale.active && Sale.percent == 5);
+
+      writer.edit().put("sale.percent", 50).commit();
+      Applications.await("the new values", () -> Sale.active && Sale.percent == 50);
+    }
+  }
+
+  @Test
+  void shouldLeaveNoRejectedValueInStaticFieldsAtStartup(@TempDir Path copies) throws Exception {
+    String[] properties = {
+      Applications.url(node),
+      "spring.config.import=holdfast:shop",
+      "holdfast.config.local-copy-dir=" + copies
+    };
+    writer.edit().put("sale.percent", 5).commit();
+    Applications.start(Selling.class, properties).close();
+    writer.edit().put("sale.active", true).put("sale.percent", "half").commit();
+
+    Applications.start(Selling.class, properties).close();
+
+    assertFalse(Sale.active);
+    assertEquals(5, Sale.percent);
   }
 }

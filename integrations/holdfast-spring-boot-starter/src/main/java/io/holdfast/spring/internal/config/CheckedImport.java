@@ -62,13 +62,15 @@ final class CheckedImport {
   /** Applies the first values or, if they are invalid, the best valid substitute. */
   void load(Map<String, Object> values) {
     seen = values;
+    var statics = new StaticSettings(check.targets(), values.keySet());
     var problems = check.problems(imported, values);
     Optional<Map<String, Object>> substitute =
-        problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet());
+        problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet(), statics);
     if (substitute.isPresent()) {
       incomplete = saved == null || !saved.read().equals(substitute);
       applied = incomplete ? Map.of() : substitute.get();
       report(problems, view.revision());
+      recheck(substitute.get(), statics);
     }
     // Without a substitute, Spring reports the failure itself.
     apply(substitute.orElse(values));
@@ -80,7 +82,7 @@ final class CheckedImport {
 
   /** Tries the last valid values, then leaving out one key, then all keys of the failing beans. */
   private Optional<Map<String, Object>> substitute(
-      Map<String, Object> values, Set<Target> failing) {
+      Map<String, Object> values, Set<Target> failing, StaticSettings statics) {
     List<String> suspects =
         values.keySet().stream()
             .filter(key -> failing.stream().anyMatch(target -> target.reads(key)))
@@ -94,8 +96,17 @@ final class CheckedImport {
                   return rest;
                 });
     return Stream.concat(saved == null ? Stream.empty() : saved.read().stream(), reduced)
-        .filter(candidate -> check.problems(imported, candidate).isEmpty())
+        .filter(candidate -> recheck(candidate, statics).isEmpty())
         .findFirst();
+  }
+
+  /**
+   * Undoes the earlier checks, and checks other values. A check calls real setters, which may write
+   * static fields, so the last one must be of the values that take effect.
+   */
+  private Map<Target, String> recheck(Map<String, Object> values, StaticSettings statics) {
+    statics.restore();
+    return check.problems(imported, values);
   }
 
   /** Applies the view's values, all or none, and publishes the change. */
@@ -106,12 +117,17 @@ final class CheckedImport {
       return;
     }
     seen = values;
+    var statics = new StaticSettings(check.targets(), values.keySet());
     var problems = check.problems(imported, values);
-    if (!problems.isEmpty()) {
+    boolean suspect = !problems.isEmpty();
+    if (suspect) {
       // What also fails with the values in use is a limit of the check, not of the change.
-      problems.entrySet().removeAll(check.problems(imported, applied).entrySet());
+      problems.entrySet().removeAll(recheck(applied, statics).entrySet());
     }
     report(problems, snapshot.revision());
+    if (suspect) {
+      recheck(problems.isEmpty() ? values : applied, statics);
+    }
     if (!problems.isEmpty()) {
       return;
     }

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
+import jakarta.annotation.PostConstruct;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,13 +24,18 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
@@ -252,5 +260,42 @@ class SettingStatusTest {
 
     assertFalse(Sale.active);
     assertEquals(5, Sale.percent);
+  }
+
+  @ConfigurationProperties("queue")
+  static class Queue extends Sized {
+    @PostConstruct
+    void check() {
+      Assert.isTrue(getSize() > 0, "the size must be positive");
+    }
+  }
+
+  @EnableConfigurationProperties(Queue.class)
+  @ImportAutoConfiguration({
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class
+  })
+  static class Refreshing {}
+
+  private void awaitFailedBeans(String... beans) throws Exception {
+    var expected = beans.length == 0 ? Map.of() : Map.of("shop-a", List.of(beans));
+    Eventually.until(
+        LONG,
+        "the failed beans " + expected,
+        () -> InstanceReports.failedBeans(node.store(), "shop").equals(expected));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queue.size", "sizes.small"})
+  void shouldReportAFailedRefreshUntilItIsCorrected(String key) throws Exception {
+    writer.edit().put("queue.size", "${sizes.small}").put("sizes.small", 5).commit();
+    try (var context = start(Refreshing.class)) {
+      writer.edit().put(key, 0).commit();
+      awaitFailedBeans(context.getBeanNamesForType(Queue.class));
+      assertEquals(List.of(), rejections());
+
+      writer.edit().put(key, 6).commit();
+      awaitFailedBeans();
+    }
   }
 }

@@ -51,11 +51,12 @@ final class StatusCommand implements Callable<Integer> {
     Fleet fleet = Fleet.of(store, bucket);
     Optional<StagedChange> staged = Rollout.on(store.bucket(bucket)).staged();
     Map<String, List<String>> restarts = InstanceReports.needingRestart(store, bucket);
+    Map<String, List<String>> failed = InstanceReports.failedBeans(store, bucket);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(Json.line(fields(fleet, staged, restarts)));
+      out.println(Json.line(fields(fleet, staged, restarts, failed)));
     } else {
-      print(fleet, staged, restarts, out);
+      print(fleet, staged, restarts, failed, out);
     }
     out.flush();
     if (staged.isPresent()) {
@@ -68,8 +69,12 @@ final class StatusCommand implements Callable<Integer> {
       Fleet fleet,
       Optional<StagedChange> staged,
       Map<String, List<String>> restarts,
+      Map<String, List<String>> failed,
       PrintWriter out) {
-    long current = fleet.instances().stream().filter(fleet::isCurrent).count();
+    long current =
+        fleet.instances().stream()
+            .filter(each -> fleet.isCurrent(each) && !failed.containsKey(each.instance().name()))
+            .count();
     long refusing = fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count();
     out.println(
         "revision "
@@ -82,6 +87,7 @@ final class StatusCommand implements Callable<Integer> {
             + (refusing == 0
                 ? ""
                 : ", " + refusing + (refusing == 1 ? " rejects a value" : " reject a value"))
+            + (failed.isEmpty() ? "" : ", " + failed.size() + " failed to refresh")
             + (restarts.isEmpty()
                 ? ""
                 : ", "
@@ -90,11 +96,14 @@ final class StatusCommand implements Callable<Integer> {
                     + " a restart"));
     staged.ifPresent(change -> out.println(TerminalText.line(text(change))));
     for (InstanceReport each : fleet.instances()) {
+      List<String> beans = failed.getOrDefault(each.instance().name(), List.of());
       String status =
           "revision "
               + each.revision()
               + ", "
-              + stateLabel(fleet, each)
+              + (fleet.isCurrent(each) && !beans.isEmpty()
+                  ? "refresh failed"
+                  : stateLabel(fleet, each))
               + (each.staged() > 0 ? ", sees the staged change" : "");
       out.println(TerminalText.line(Table.NAMED.row(each.instance().name(), status)));
       each.refusals()
@@ -103,6 +112,11 @@ final class StatusCommand implements Callable<Integer> {
                   out.println(
                       TerminalText.line(
                           "  rejects revision " + why.revision() + ": " + why.reason())));
+      for (String bean : beans) {
+        out.println(
+            TerminalText.line(
+                "  failed to refresh bean '" + bean + "': check the log before a restart"));
+      }
       List<String> keys = restarts.get(each.instance().name());
       if (keys != null) {
         out.println(TerminalText.line("  needs a restart to apply " + String.join(", ", keys)));
@@ -128,12 +142,16 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private Map<String, Object> fields(
-      Fleet fleet, Optional<StagedChange> staged, Map<String, List<String>> restarts) {
+      Fleet fleet,
+      Optional<StagedChange> staged,
+      Map<String, List<String>> restarts,
+      Map<String, List<String>> failed) {
     var fields = new Fields();
     fields.put("bucket", bucket);
     fields.put("revision", fleet.revision());
     fields.put(
-        "instances", fleet.instances().stream().map(each -> fields(each, restarts)).toList());
+        "instances",
+        fleet.instances().stream().map(each -> fields(each, restarts, failed)).toList());
     staged.ifPresent(change -> fields.put("staged", fields(change)));
     return fields;
   }
@@ -151,7 +169,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private static Map<String, Object> fields(
-      InstanceReport each, Map<String, List<String>> restarts) {
+      InstanceReport each, Map<String, List<String>> restarts, Map<String, List<String>> failed) {
     var fields = new Fields();
     fields.put("instance", each.instance().name());
     fields.put("labels", each.instance().labels());
@@ -167,6 +185,10 @@ final class StatusCommand implements Callable<Integer> {
     List<String> keys = restarts.get(each.instance().name());
     if (keys != null) {
       fields.put("needsRestart", keys);
+    }
+    List<String> beans = failed.get(each.instance().name());
+    if (beans != null) {
+      fields.put("failedBeans", beans);
     }
     return fields;
   }

@@ -39,4 +39,25 @@ class RestartStatusTest {
       }
     }
   }
+
+  @Test
+  void shouldNotCountAnInstanceWithAFailedRefreshAsUpToDate() throws Exception {
+    try (var config = new CommandsOnAServer("config")) {
+      config.store().createBucket(BucketConfig.of("app"));
+      try (var view = ConfigView.on(config.store(), "app", options -> options.instance("web-1"))) {
+        ((DefaultConfigView) view).reportFailedBeans(() -> List.of("mail"));
+
+        Eventually.until(
+            Duration.ofSeconds(20),
+            "the report",
+            () -> config.done("status", "app").contains("revision 0, refresh failed\n"));
+
+        String text = config.done("status", "app");
+        assertTrue(text.contains("0 of 1 instances up to date, 1 failed to refresh\n"), text);
+        assertTrue(text.contains("  failed to refresh bean 'mail'"), text);
+        String json = config.done("status", "app", "--json");
+        assertTrue(json.contains("\"failedBeans\":[\"mail\"]"), json);
+      }
+    }
+  }
 }

@@ -33,6 +33,7 @@ final class FleetView {
             .filter(each -> query.matches(each.instance().name()))
             .sorted(
                 Comparator.comparing((InstanceReport each) -> each.refusals().isEmpty())
+                    .thenComparing(each -> report.failedBeansOf(each).isEmpty())
                     .thenComparing(fleet::isCurrent))
             .toList();
     StagedChange staged = report.staged();
@@ -40,12 +41,14 @@ final class FleetView {
         staged == null || !staged.withdrawn().isEmpty() ? List.of() : hidden(query, staged);
     return JsonBody.of(
         body -> {
-          query.page(body, rows, (row, each) -> instance(row, each, fleet));
+          query.page(body, rows, (row, each) -> instance(row, each, fleet, report));
           body.text("revision", Long.toString(revision))
               .number("instances", fleet.instances().size())
               .number(
                   "current",
-                  fleet.instances().stream().filter(each -> isUpToDate(each, fleet)).count())
+                  fleet.instances().stream()
+                      .filter(each -> isUpToDate(each, fleet, report))
+                      .count())
               .number(
                   "rejecting",
                   fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
@@ -65,19 +68,22 @@ final class FleetView {
     }
   }
 
-  /** An instance that rejects a value has seen the latest revision, but does not run it. */
-  private static boolean isUpToDate(InstanceReport report, Fleet fleet) {
-    return fleet.isCurrent(report) && report.refusals().isEmpty();
+  /** After a rejection or a failed refresh, an instance does not run the revision it has seen. */
+  private static boolean isUpToDate(InstanceReport report, Fleet fleet, ConfigReport all) {
+    return fleet.isCurrent(report)
+        && report.refusals().isEmpty()
+        && all.failedBeansOf(report).isEmpty();
   }
 
-  private static void instance(JsonBody row, InstanceReport report, Fleet fleet) {
+  private static void instance(JsonBody row, InstanceReport report, Fleet fleet, ConfigReport all) {
     row.text("name", report.instance().name())
         .texts("labels", labels(report.instance().labels()))
         .text("revision", Long.toString(report.revision()))
         .text("state", report.state().name())
-        .flag("current", isUpToDate(report, fleet))
+        .flag("current", isUpToDate(report, fleet, all))
         .flag("behind", !fleet.isCurrent(report))
         .flag("staged", report.staged() > 0)
+        .texts("failedBeans", all.failedBeansOf(report))
         .objects(
             "rejected",
             report.refusals().values(),

@@ -43,6 +43,7 @@ public final class InstanceReporter {
   private final Scheduler scheduler;
   private final Repeating poller;
   private volatile List<String> needRestart = List.of();
+  private volatile Supplier<List<String>> failedBeans = List::of;
   private volatile CompletableFuture<WriteResult> last =
       CompletableFuture.completedFuture(new WriteResult("", 0, true));
 
@@ -76,13 +77,18 @@ public final class InstanceReporter {
     needRestart = List.copyOf(keys);
   }
 
+  /** Adds beans to the following reports. They stop no rollout, as some fail at every refresh. */
+  public void failedBeans(Supplier<List<String>> beans) {
+    failedBeans = beans;
+  }
+
   private void poll() {
     if (!last.isDone()) {
       return;
     }
     WriteResult before = last.join();
     InstanceReport current = report.get();
-    String now = InstanceReports.encode(current, needRestart);
+    String now = InstanceReports.encode(current, needRestart, failedBeans.get());
     long nanos = scheduler.clock().nanos();
     if (!now.equals(before.text) || nanos - before.refreshNanos >= 0) {
       last =

@@ -33,6 +33,7 @@ public final class InstanceReports {
   private static final String REFUSED = "refused.";
   private static final String ACCEPTED = "accepted.";
   private static final String RESTART = "restart";
+  private static final String FAILED = "failed";
 
   private InstanceReports() {}
 
@@ -118,23 +119,45 @@ public final class InstanceReports {
   /** Reads, by instance name, the changed keys that take effect only after a restart. */
   public static Map<String, List<String>> needingRestart(KeyValueStore store, String bucket)
       throws InterruptedException {
-    var keys = new TreeMap<String, List<String>>();
+    return lists(store, bucket, RESTART);
+  }
+
+  /** Reads, by instance name, the beans that failed to refresh. */
+  public static Map<String, List<String>> failedBeans(KeyValueStore store, String bucket)
+      throws InterruptedException {
+    return lists(store, bucket, FAILED);
+  }
+
+  /** Returns the beans of one report that failed to refresh. */
+  public static List<String> failedBeans(Entry report) {
+    return list(report, FAILED);
+  }
+
+  private static List<String> list(Entry report, String field) {
+    String listed = PropertiesText.read(report.key(), report.value().utf8()).get(field);
+    return listed == null ? List.of() : List.of(listed.split(",", -1));
+  }
+
+  private static Map<String, List<String>> lists(KeyValueStore store, String bucket, String field)
+      throws InterruptedException {
+    var lists = new TreeMap<String, List<String>>();
     try {
       for (Entry report : Waiting.on(store.bucket(bucketName(bucket)).entriesAsync()).items()) {
-        String listed = PropertiesText.read(report.key(), report.value().utf8()).get(RESTART);
-        if (listed != null) {
-          keys.put(report.key(), List.of(listed.split(",", -1)));
-        }
+        lists.put(report.key(), list(report, field));
       }
-      return keys;
+      lists.values().removeIf(List::isEmpty);
+      return lists;
     } catch (NotFoundException noReports) {
       return Map.of();
     }
   }
 
-  /** Serializes a report for {@link #read} and {@link #needingRestart}. */
-  static String encode(InstanceReport report, List<String> needRestart) {
+  /** Serializes a report for {@link #read}, {@link #needingRestart} and {@link #failedBeans}. */
+  static String encode(InstanceReport report, List<String> needRestart, List<String> failedBeans) {
     var fields = new TreeMap<String, String>();
+    if (!failedBeans.isEmpty()) {
+      fields.put(FAILED, String.join(",", failedBeans));
+    }
     if (!needRestart.isEmpty()) {
       fields.put(RESTART, String.join(",", needRestart));
     }

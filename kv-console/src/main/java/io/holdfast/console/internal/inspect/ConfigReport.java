@@ -10,7 +10,9 @@ import io.holdfast.kv.NotFoundException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +20,13 @@ import org.jspecify.annotations.Nullable;
  * The instances and the staged change of a configuration bucket. Immutable.
  *
  * @param instances the reports, by instance name
+ * @param failedBeans the beans that failed to refresh, by instance name
  * @param stagedAt when the staged change was last written
  * @param malformed the number of reports and staged changes that could not be parsed
  */
 public record ConfigReport(
     List<InstanceReport> instances,
+    Map<String, List<String>> failedBeans,
     @Nullable StagedChange staged,
     @Nullable Instant stagedAt,
     int malformed) {
@@ -49,15 +53,23 @@ public record ConfigReport(
       }
     }
     var instances = new ArrayList<InstanceReport>();
+    var failedBeans = new HashMap<String, List<String>>();
     for (Entry entry : reports(buckets, bucket)) {
       try {
         instances.add(InstanceReports.read(entry));
+        failedBeans.put(entry.key(), InstanceReports.failedBeans(entry));
       } catch (InvalidArgumentException e) {
         malformed++;
       }
     }
     instances.sort(Comparator.comparing(each -> each.instance().name()));
-    return new ConfigReport(List.copyOf(instances), staged, stagedAt, malformed);
+    return new ConfigReport(
+        List.copyOf(instances), Map.copyOf(failedBeans), staged, stagedAt, malformed);
+  }
+
+  /** Returns the beans that an instance failed to refresh. */
+  public List<String> failedBeansOf(InstanceReport report) {
+    return failedBeans.getOrDefault(report.instance().name(), List.of());
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

@@ -30,6 +30,7 @@ final class CheckedImport {
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
   private final LiveChanges changes;
+  private final FailedBeans failedBeans;
 
   /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
   private boolean incomplete;
@@ -49,6 +50,8 @@ final class CheckedImport {
     this.check = check;
     this.context = context;
     this.changes = new LiveChanges(imported.bucket, check, logLevels, context);
+    this.failedBeans = new FailedBeans(check.targets(), context);
+    ((DefaultConfigView) view).reportFailedBeans(failedBeans::names);
     this.saved =
         directory == null
             ? null
@@ -139,7 +142,11 @@ final class CheckedImport {
     }
     warnIfShadowed(changed);
     if (!changed.isEmpty()) {
-      changes.publish(changed, values.keySet(), ((DefaultConfigView) view)::reportNeedRestart);
+      try {
+        changes.publish(changed, values.keySet(), ((DefaultConfigView) view)::reportNeedRestart);
+      } finally {
+        failedBeans.afterRefresh(changed, target -> check.placeholders(imported, values, target));
+      }
     }
   }
 

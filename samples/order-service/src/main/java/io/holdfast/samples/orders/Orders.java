@@ -36,7 +36,7 @@ class Orders {
   }
 
   @DeleteMapping("/orders/{id}/items")
-  @DistributedLock(name = "order:#{#id}", fenced = true)
+  @DistributedLock(name = "order:#{#id}", timeout = "5s", fenced = true)
   @Transactional
   void removeItem(@PathVariable long id) {
     Cart cart = findOrCreate(id);

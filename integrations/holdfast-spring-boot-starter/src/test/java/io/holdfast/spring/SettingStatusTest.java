@@ -141,7 +141,7 @@ class SettingStatusTest {
   /** Gets its limit from a post-processor, which no copy passes through. */
   @ConfigurationProperties("adjusted")
   static class AdjustedPool extends Pool {
-    int limit;
+    int limit = 10;
 
     @Override
     int max() {
@@ -202,6 +202,15 @@ class SettingStatusTest {
     try (var context = start(Adjusting.class)) {
       assertEquals(20, context.getBean(AdjustedPool.class).getSize());
 
+      writer.edit().put("adjusted.size", 30).commit();
+
+      awaitValue(context, "adjusted.size", "30");
+    }
+  }
+
+  @Test
+  void shouldIgnoreAValidatorWhoseBeanHasStateThatItsCopyLacks() throws Exception {
+    try (var context = start(Adjusting.class)) {
       writer.edit().put("adjusted.size", 30).commit();
 
       awaitValue(context, "adjusted.size", "30");

@@ -1,12 +1,18 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.BeanPropertyBindingResult;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
@@ -31,6 +37,33 @@ final class OwnValidator {
         && (definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT
             || Stream.of(target.type().getDeclaredConstructors())
                 .allMatch(constructor -> constructor.getParameterCount() == 0));
+  }
+
+  /** Returns whether no other code has visibly given the bean state that its copy lacks. */
+  static boolean isLike(Object bean, @Nullable Object copy) {
+    if (copy == null || copy.getClass() != bean.getClass()) {
+      return false;
+    }
+    var fields = new ArrayList<Field>();
+    ReflectionUtils.doWithFields(
+        bean.getClass(), fields::add, field -> !Modifier.isStatic(field.getModifiers()));
+    return fields.stream()
+        .allMatch(
+            field ->
+                field.trySetAccessible()
+                    && Objects.equals(outline(field, bean), outline(field, copy)));
+  }
+
+  /** Nested objects and the elements of collections often have no {@code equals}. */
+  private static @Nullable Object outline(Field field, Object owner) {
+    Object value = ReflectionUtils.getField(field, owner);
+    if (value instanceof Collection<?> items) {
+      return items.size();
+    }
+    if (value instanceof Map<?, ?> entries) {
+      return entries.size();
+    }
+    return value == null || value instanceof Comparable ? value : value.getClass();
   }
 
   /** Returns the errors, or none if the validator throws, because it may lack the bean's state. */

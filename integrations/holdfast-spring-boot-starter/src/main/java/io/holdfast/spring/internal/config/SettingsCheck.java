@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class SettingsCheck {
 
   private final ConfigurableApplicationContext context;
   private final List<Target> targets = new ArrayList<>();
+  private final Map<Target, Boolean> likeCopy = new ConcurrentHashMap<>();
   private final ConversionService conversion;
   private final SingletonSupplier<Validator> validator =
       SingletonSupplier.ofNullable(this::validator);
@@ -150,6 +152,7 @@ final class SettingsCheck {
           // A validator that refuses the values in use needs more than a scratch instance has.
           boolean validates =
               OwnValidator.appliesTo(target, context.getBeanFactory())
+                  && isLikeItsCopy(target)
                   && OwnValidator.errors(target, freshInstance(target)).isEmpty();
           Object scratch =
               binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
@@ -166,6 +169,15 @@ final class SettingsCheck {
       }
     }
     return problems;
+  }
+
+  /** Decided before the first change, after which a bean that needs a restart differs anyway. */
+  private boolean isLikeItsCopy(Target target) {
+    return likeCopy.computeIfAbsent(
+        target,
+        unused ->
+            OwnValidator.isLike(
+                context.getBeanFactory().getBean(target.bean), freshInstance(target)));
   }
 
   /** Returns an instance with the environment's values, or null if none can be created. */

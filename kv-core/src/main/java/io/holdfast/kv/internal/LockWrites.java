@@ -67,9 +67,14 @@ public final class LockWrites {
     return false;
   }
 
-  /** Returns whether a caller that waits for a lock may depend on a watch with this filter. */
+  /**
+   * Returns whether a caller that waits for a lock, a latch or a barrier may depend on a watch with
+   * this filter.
+   */
   public static boolean isAwaited(String filter) {
-    return isProtocolKey(filter) && !filter.startsWith(EVICTION);
+    return (isProtocolKey(filter) && !filter.startsWith(EVICTION))
+        || filter.startsWith("latch.")
+        || filter.startsWith("barrier.");
   }
 
   private static boolean releases(Operation operation) {

@@ -25,8 +25,8 @@ public class SlownessStressTest {
 
   public SlownessStressTest() {
     var time = new VirtualScheduler(1);
-    withLogin = new Slowness(time.clock());
-    withPromptAnswer = new Slowness(time.clock());
+    withLogin = new Slowness(time.clock(), Duration.ofSeconds(5));
+    withPromptAnswer = new Slowness(time.clock(), Duration.ofSeconds(5));
     withLogin.answered(LATE.toNanos());
     withPromptAnswer.answered(LATE.toNanos());
     time.advance(LATE);
@@ -46,7 +46,7 @@ public class SlownessStressTest {
 
   @Arbiter
   public void check(ZZ_Result result) {
-    result.r1 = withLogin.pausesLogins();
+    result.r1 = !withLogin.loginPause().isZero();
     result.r2 = withPromptAnswer.isSlow();
   }
 }

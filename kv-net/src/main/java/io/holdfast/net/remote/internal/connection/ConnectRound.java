@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,15 +256,15 @@ final class ConnectRound<C extends ServerConnection> {
   }
 
   /**
-   * Returns the number of attempts younger than {@code age} that a node has accepted, but not
-   * greeted. Behind any other address, the next attempt may reach another node.
+   * Returns the addresses of the attempts younger than {@code age} that a node has accepted, but
+   * not greeted. Behind any other address, the next attempt may reach another node.
    */
-  long awaitingGreeting(Duration age) {
+  Stream<String> awaitingGreeting(Duration age) {
     return attempts.keySet().stream()
         .filter(connection -> connection.progress() == 0 && connection.isAccepted())
         .filter(connection -> context.servers().isNode(connection.endpoint().url()))
         .filter(connection -> age(connection).compareTo(age) < 0)
-        .count();
+        .map(connection -> connection.endpoint().key());
   }
 
   /** Returns whether a result is still to come. */

@@ -91,7 +91,7 @@ final class Failover<C extends ServerConnection>
     this.supervisor = new Supervisor("the connection to " + settings.redactedUrls(), scheduler);
     this.mailbox = supervisor.mailbox();
     this.servers = new KnownServers(settings.servers());
-    this.slowness = new Slowness(scheduler.clock());
+    this.slowness = new Slowness(scheduler.clock(), options.requestTimeout());
     Duration attempt = options.connectTimeout().plus(options.requestTimeout());
     this.context =
         new ConnectRound.Context<>(
@@ -189,7 +189,7 @@ final class Failover<C extends ServerConnection>
       return;
     }
     // Under load, overdue calls are reported much more often than once per interval.
-    nextProbeNanos = now() + interval.toNanos() * (slowness.isSlow() ? 3 : 1) / 2;
+    nextProbeNanos = now() + interval.toNanos() / 2;
     probe = new Probe(connection, overdue, since);
     probe.send();
   }
@@ -302,7 +302,7 @@ final class Failover<C extends ServerConnection>
 
   /** Starts moving to the leader if the options ask for that, and returns whether it did. */
   private boolean followLeader(C connection, Health health) {
-    if (!slowness.leaderPause().isZero()) {
+    if (slowness.isSlow() || !slowness.loginPause().isZero()) {
       checkLeaderSoon();
       return false;
     }
@@ -321,14 +321,18 @@ final class Failover<C extends ServerConnection>
     if (!leaderCheckDue && (options.followsLeader() || !servers.isAtOwnStore())) {
       leaderCheckDue = true;
       long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
-      Duration pause = slowness.leaderPause();
-      // Clients that have all found the servers slow must not all move at once either.
+      Duration pause = slowness.loginPause();
+      // Clients that were all slow to log in must not all move at once either.
       long spread = context.random().nextLong(pause.toNanos() + 1);
       context.after(pause.plusNanos(jitter + spread), this::checkLeader);
     }
   }
 
   private void checkLeader() {
+    if (slowness.isSlow()) {
+      context.after(LEADER_SWITCH_JITTER, this::checkLeader);
+      return;
+    }
     leaderCheckDue = false;
     C connection = current;
     if (connection != null && connected) {
@@ -421,7 +425,6 @@ final class Failover<C extends ServerConnection>
     private final long since;
 
     private final long sent = now();
-    private long quietSince = sent;
 
     Probe(C connection, Overdue overdue, long since) {
       this.connection = connection;
@@ -446,13 +449,7 @@ final class Failover<C extends ServerConnection>
       }
       Duration next = FailoverTiming.probeTimeout(overdue.limit());
       Duration untilFailure = options.requestTimeout().minus(waited());
-      if (slowness.isSlow()) {
-        // A reset also discards the renewals in flight, so a slow server may be quiet for longer.
-        untilFailure =
-            FailoverTiming.max(untilFailure, next.multipliedBy(2).minusNanos(now() - quietSince));
-      }
       if (progressed) {
-        quietSince = now();
         if (now() - sent < options.requestTimeout().toNanos()) {
           search.resolve(Reason.SILENT);
         } else {

@@ -113,6 +113,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
 
+  /** Whether a slow login to the current server leaves only searches for an outage. */
+  private boolean pausesLogins;
+
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
     this.context = context;
     this.options = options;
@@ -199,7 +202,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private @Nullable Search begin(Reason why) {
     cancelIfObsolete();
     if ((search != null && search.reason.compareTo(why) > 0)
-        || (!why.isOutage() && context.slowness().pausesLogins())) {
+        || (!why.isOutage() && pausesLogins && !context.slowness().loginPause().isZero())) {
       return null;
     }
     Search same = search != null && search.reason == why ? search : null;
@@ -253,7 +256,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
           if (search != owner) {
             return;
           }
-          if (logins() + awaitingGreeting() < MAX_LOGINS) {
+          if (logins() + awaitingGreeting(owner.reason) < MAX_LOGINS) {
             startRound(owner, context.servers().all());
           } else {
             scheduleRound(owner, FailoverTiming.interval(limit));
@@ -265,9 +268,14 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     return rounds.stream().mapToLong(ConnectRound::logins).sum();
   }
 
-  /** A hung node accepts too, so an attempt counts only as long as a slow server may take. */
-  private long awaitingGreeting() {
-    return rounds.stream().mapToLong(round -> round.awaitingGreeting(limit.multipliedBy(2))).sum();
+  /**
+   * A hung node accepts too, so an attempt counts only briefly. Without a sign of slowness, only a
+   * closed connection leaves the time for that, because no limit has passed to detect it.
+   */
+  private long awaitingGreeting(Reason why) {
+    Duration age =
+        limit.multipliedBy(context.slowness().isSlow() ? 2 : why == Reason.CLOSED ? 1 : 0);
+    return rounds.stream().flatMap(round -> round.awaitingGreeting(age)).distinct().count();
   }
 
   @Override
@@ -340,7 +348,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     boolean nats = health.store().equals(StoreId.NATS);
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
     boolean slow = outage && context.slowness().loggedIn(login, nats);
-    if (health.ready() || why == Reason.FIRST || slow) {
+    // After a hang, the lease has no time left to wait at a server that may be isolated.
+    pausesLogins = why == Reason.CLOSED;
+    if (health.ready() || why == Reason.FIRST || (slow && pausesLogins)) {
       context.servers().succeeded(connection.endpoint());
       stop();
     } else {

@@ -1,5 +1,8 @@
 package io.holdfast.net.remote.internal.connection;
 
+import static io.holdfast.net.remote.internal.connection.FailoverTiming.max;
+import static io.holdfast.net.remote.internal.connection.FailoverTiming.min;
+
 import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,53 +32,52 @@ final class Slowness {
   /**
    * What has been observed since the last prompt answer.
    *
-   * @param lateNanos when the last late answer or slow login that counted arrived
-   * @param worstNanos the longest time that one of them took
+   * @param last the last late answer or slow login that counted
    * @param slow whether the servers were slow at that time
    * @param login the last slow login, or null
    */
-  private record Evidence(long lateNanos, long worstNanos, boolean slow, @Nullable Login login) {}
+  private record Evidence(Late last, boolean slow, @Nullable Late login) {}
 
-  private record Login(long doneNanos, long pauseNanos) {}
+  private record Late(long arrivedNanos, Duration took) {}
 
   private final Clock clock;
+  private final Duration requestTimeout;
   private final AtomicReference<@Nullable Evidence> evidence = new AtomicReference<>();
 
-  Slowness(Clock clock) {
+  Slowness(Clock clock, Duration requestTimeout) {
     this.clock = clock;
+    this.requestTimeout = requestTimeout;
   }
 
   /** See {@link Transport#answered}. */
   void answered(long tookNanos) {
     if (tookNanos > LATE_NANOS) {
-      long now = clock.nanos();
-      evidence.updateAndGet(old -> afterLateAnswer(old, tookNanos, now));
+      var answer = new Late(clock.nanos(), Duration.ofNanos(tookNanos));
+      evidence.updateAndGet(old -> afterLateAnswer(old, answer));
     } else if (tookNanos < PROMPT_NANOS && evidence.get() != null) {
       evidence.set(null);
     }
   }
 
   /** One pause delays all requests in flight, so only one that was sent afterwards counts again. */
-  private static Evidence afterLateAnswer(@Nullable Evidence old, long took, long now) {
-    if (old == null || now - old.lateNanos >= MEMORY.toNanos()) {
-      return new Evidence(now, took, false, null);
+  private static Evidence afterLateAnswer(@Nullable Evidence old, Late answer) {
+    if (old == null || answer.arrivedNanos - old.last.arrivedNanos >= MEMORY.toNanos()) {
+      return new Evidence(answer, false, null);
     }
-    return now - took - old.lateNanos < 0
-        ? old
-        : new Evidence(now, Math.max(took, old.worstNanos), true, old.login);
+    boolean sentAfterwards = answer.arrivedNanos - old.last.arrivedNanos >= answer.took.toNanos();
+    return sentAfterwards ? new Evidence(answer, true, old.login) : old;
   }
 
   /**
-   * Records a login after an outage, and returns whether it was slow. On NATS it only pauses
-   * optional logins, because the client does not know there how long its leases can wait.
+   * Records a login after an outage, and returns whether it was slow. On NATS it only causes a
+   * {@link #loginPause}, because the client does not know there how long its leases can wait.
    */
   boolean loggedIn(Duration took, boolean nats) {
     if (took.toNanos() <= LATE_NANOS) {
       return false;
     }
-    long now = clock.nanos();
-    Duration pause = FailoverTiming.min(took.multipliedBy(LOGIN_PAUSE_FACTOR), MAX_LOGIN_PAUSE);
-    evidence.set(new Evidence(now, took.toNanos(), !nats, new Login(now, pause.toNanos())));
+    var login = new Late(clock.nanos(), took);
+    evidence.set(new Evidence(login, !nats, login));
     return true;
   }
 
@@ -84,47 +86,50 @@ final class Slowness {
   }
 
   private boolean isSlow(@Nullable Evidence known) {
-    return known != null && known.slow && clock.nanos() - known.lateNanos < MEMORY.toNanos();
+    return known != null && known.slow && since(known.last).compareTo(MEMORY) < 0;
   }
 
   /**
-   * Returns whether only an outage may start a search. All clients of a failed server log in at
-   * once, and further logins would keep some from renewing.
+   * Returns for how long optional logins wait after a slow one. All clients of a failed server log
+   * in at once, and further logins would keep some from renewing.
    */
-  boolean pausesLogins() {
-    return loginPauseNanos(evidence.get()) > 0;
-  }
-
-  private long loginPauseNanos(@Nullable Evidence known) {
-    Login login = known == null ? null : known.login;
-    return login == null ? 0 : Math.max(0, login.doneNanos + login.pauseNanos - clock.nanos());
-  }
-
-  /** Returns how long the move to the leader waits. */
-  Duration leaderPause() {
+  Duration loginPause() {
     Evidence known = evidence.get();
-    return isSlow(known) ? MEMORY : Duration.ofNanos(loginPauseNanos(known));
+    Late login = known == null ? null : known.login;
+    if (login == null) {
+      return Duration.ZERO;
+    }
+    Duration pause = min(login.took.multipliedBy(LOGIN_PAUSE_FACTOR), MAX_LOGIN_PAUSE);
+    return max(Duration.ZERO, pause.minus(since(login)));
   }
 
   /**
    * Returns how much longer the client stays with a slow server for an overdue call. The limit
-   * grows by the time of the slowest answer, and at most doubles, unless a call or a lease needs
-   * that time for a failover. After a slow login the server gets the whole time, because another
-   * login would be no quicker.
+   * grows by the time of the last late answer, and at most doubles. A failover takes that much
+   * longer too, and must still fit the call and the lease.
    */
   Duration patience(Overdue overdue) {
     Evidence known = evidence.get();
     if (known == null || !isSlow(known)) {
       return Duration.ZERO;
     }
-    Duration longest =
-        overdue
-            .limit()
-            .plus(FailoverTiming.min(overdue.limit(), Duration.ofNanos(known.worstNanos)));
-    Duration left = FailoverTiming.min(longest.minus(overdue.waited()), overdue.spare());
-    if (known.login != null) {
-      left = FailoverTiming.max(left, longest.minusNanos(clock.nanos() - known.login.doneNanos));
+    Duration limit = overdue.limit();
+    Duration waited = overdue.waited();
+    Duration atLeast = Duration.ZERO;
+    Late login = known.login;
+    if (login != null) {
+      // The new server is not to blame for the wait so far, and may answer as slowly as it logs in.
+      waited = min(waited, since(login));
+      atLeast =
+          min(
+              min(login.took, limit.multipliedBy(2)).minus(since(login)),
+              requestTimeout.minus(overdue.waited()));
     }
-    return FailoverTiming.max(left, Duration.ZERO);
+    Duration left = limit.plus(min(limit, known.last.took)).minus(waited);
+    return max(max(Duration.ZERO, atLeast), min(left, overdue.spare().minus(known.last.took)));
+  }
+
+  private Duration since(Late event) {
+    return Duration.ofNanos(clock.nanos() - event.arrivedNanos);
   }
 }

@@ -12,6 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * safety margin. Thread-safe.
  */
 final class LeaseDeadlines {
+  /** Longer leases are not recorded, because those that end early would be kept for so long. */
+  private static final Duration MAX_TTL = Duration.ofMinutes(1);
+
   private final Clock clock;
   private final Map<List<String>, Long> deadlines = new ConcurrentHashMap<>();
 
@@ -23,7 +26,7 @@ final class LeaseDeadlines {
   void answered(Call call, long startedNanos, Reply reply) {
     Duration ttl = call.lease();
     JsonFields fields = reply.fields();
-    if (ttl != null && fields != null && fields.flag("committed")) {
+    if (ttl != null && ttl.compareTo(MAX_TTL) <= 0 && fields != null && fields.flag("committed")) {
       deadlines.put(call.keys(), startedNanos + ttl.toNanos() / 10 * 9);
     }
   }

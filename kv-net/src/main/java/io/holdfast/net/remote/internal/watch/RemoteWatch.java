@@ -46,7 +46,7 @@ final class RemoteWatch implements Watch {
   private static final Duration MAX_DEFERRAL = Duration.ofSeconds(4);
 
   /** Leaves time to resume within the 10 s of guarantee G33, which count from the fault. */
-  private static final Duration MAX_DEFERRED_SILENCE = Duration.ofSeconds(7);
+  private static final Duration MAX_DEFERRED_SILENCE = Duration.ofSeconds(6);
 
   private static final Duration DEFERRAL_STEP = Duration.ofMillis(250);
 

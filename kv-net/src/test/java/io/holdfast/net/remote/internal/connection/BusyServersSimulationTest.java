@@ -131,7 +131,7 @@ class BusyServersSimulationTest {
   void shouldSendEachWriteOnceAndStayConnectedWhileAllServersAreSlow() {
     for (long seed : Seeds.range(SEEDS).toArray()) {
       var fleet = new Fleet(seed);
-      fleet.slowDownTo(3200);
+      fleet.slowDownTo(3400);
 
       assertEquals(0, fleet.observe(), "connections with seed " + seed);
       assertEquals(fleet.calls, fleet.servers.writes, "writes with seed " + seed);

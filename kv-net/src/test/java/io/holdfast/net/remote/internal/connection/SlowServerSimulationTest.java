@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G33")
 class SlowServerSimulationTest {
   private static final Duration LEASE = ofSeconds(10);
-  private static final Duration LATE = ofMillis(1450);
+  private static final Duration LATE = ofMillis(900);
 
   /** The time for a login and a write after the client has decided to leave. */
   private static final Duration SWITCH = ofMillis(150);
@@ -81,18 +81,44 @@ class SlowServerSimulationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HUNG", "ISOLATED"})
-  void shouldLeaveASlowServerAfterTwiceTheLimit(State fault) {
+  void shouldExtendTheLimitByTheTimeOfTheLastLateAnswer(State fault) {
     becomeSlow();
 
-    assertFailsOverAfter(ofSeconds(3), fault, WRITE);
+    assertFailsOverAfter(ofMillis(2400), fault, WRITE);
   }
 
   @Test
-  void shouldExtendTheLimitOnlyByTheTimeOfTheSlowestAnswer() {
-    answerAfter(ofMillis(750), WRITE);
-    answerAfter(ofMillis(600), WRITE);
+  void shouldAtMostDoubleTheLimit() {
+    client = connect(RemoteOptions.to("n1").requestTimeout(ofSeconds(30)));
+    answerAfter(ofSeconds(4), WRITE);
+    answerAfter(ofSeconds(4), WRITE);
 
-    assertFailsOverAfter(ofMillis(2250), State.HUNG, WRITE);
+    assertFailsOverAfter(ofSeconds(3), State.HUNG, WRITE);
+  }
+
+  @Test
+  void shouldLeaveAnIsolatedNodeAfterASlowLoginThatFollowsAHang() {
+    servers.loginTime = LATE;
+    servers.forgetConnections();
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+
+    assertFalse(await(WRITE).isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldResetANewConnectionWhenAnOldCallFails() {
+    servers.loginTime = ofSeconds(3);
+    servers.set("n1", State.DOWN);
+    Link old = client.current();
+    var outcome = client.requester.send(WRITE).toCompletableFuture();
+    assertTrue(scheduler.runUntil(() -> !client.current().equals(old), ofSeconds(4)));
+    Link silent = client.current();
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+
+    assertTrue(scheduler.runUntil(outcome::isCompletedExceptionally, ofSeconds(4)));
+    scheduler.advance(ofMillis(1));
+
+    assertTrue(silent.isClosed());
   }
 
   @Test
@@ -123,7 +149,7 @@ class SlowServerSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3500, 2500", "4000, 2000", "6000, 1500"})
+  @CsvSource({"3000, 2100", "4000, 1500"})
   void shouldLeaveASlowServerWhileAFailoverFitsTheLease(int sinceRenewalMillis, int millis) {
     answerAfter(LATE, WRITE);
     answerAfter(LATE, RENEWAL);
@@ -148,15 +174,15 @@ class SlowServerSimulationTest {
   }
 
   @Test
-  void shouldNeitherProbeNorResendWhileASlowServerAnswers() {
+  void shouldProbeLaterAndNotResendWhileTheServerIsSlow() {
     becomeSlow();
     int probes = servers.probes;
     int writes = servers.writes;
 
-    answerAfter(ofMillis(1650), WRITE);
-
+    answerAfter(LATE, WRITE);
     assertEquals(probes, servers.probes);
-    assertEquals(writes + 1, servers.writes);
+    answerAfter(ofSeconds(4), WRITE);
+    assertEquals(writes + 2, servers.writes);
   }
 
   @Test
@@ -176,7 +202,7 @@ class SlowServerSimulationTest {
     becomeSlow();
     servers.forgetConnections();
     var unused = client.requester.send(WRITE);
-    scheduler.advance(ofSeconds(1));
+    scheduler.advance(LATE);
 
     assertTrue(client.failover.close().isDone());
 
@@ -188,7 +214,7 @@ class SlowServerSimulationTest {
     List.of("n2", "n3").forEach(host -> servers.set(host, State.HUNG));
     servers.set("n1", State.DOWN);
 
-    scheduler.advance(ofMillis(2900));
+    scheduler.advance(ofMillis(1400));
 
     assertEquals(2, servers.openLinks().count());
   }

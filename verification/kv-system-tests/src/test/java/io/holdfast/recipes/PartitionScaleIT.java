@@ -41,7 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PartitionScaleIT {
   private static final int PARTITIONS = Integer.getInteger("holdfast.partitions", 10_000);
-  private static final int MEMBERS = Integer.getInteger("holdfast.partitions.members", 100);
+
+  /** All members share this process, whose threads would starve each other on few processors. */
+  private static final int MEMBERS =
+      Integer.getInteger(
+          "holdfast.partitions.members",
+          Math.min(100, 16 * Runtime.getRuntime().availableProcessors()));
+
   private static final Duration RESTART_DELAY = Duration.ofMinutes(1);
   private static final Duration LONG = Duration.ofMinutes(1);
 

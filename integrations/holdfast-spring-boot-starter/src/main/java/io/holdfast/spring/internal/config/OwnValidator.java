@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +19,9 @@ import org.springframework.validation.Validator;
 
 /** Runs the check of a properties bean that implements {@link Validator}. */
 final class OwnValidator {
+  /** Bounds the comparison of objects that refer to each other. */
+  private static final int MAX_DEPTH = 4;
+
   private OwnValidator() {}
 
   /**
@@ -41,29 +43,32 @@ final class OwnValidator {
 
   /** Returns whether no other code has visibly given the bean state that its copy lacks. */
   static boolean isLike(Object bean, @Nullable Object copy) {
-    if (copy == null || copy.getClass() != bean.getClass()) {
-      return false;
-    }
-    var fields = new ArrayList<Field>();
-    ReflectionUtils.doWithFields(
-        bean.getClass(), fields::add, field -> !Modifier.isStatic(field.getModifiers()));
-    return fields.stream()
-        .allMatch(
-            field ->
-                field.trySetAccessible()
-                    && Objects.equals(outline(field, bean), outline(field, copy)));
+    return Objects.equals(outline(bean, MAX_DEPTH), outline(copy, MAX_DEPTH));
   }
 
-  /** Nested objects and the elements of collections often have no {@code equals}. */
-  private static @Nullable Object outline(Field field, Object owner) {
-    Object value = ReflectionUtils.getField(field, owner);
+  /** Returns a value to compare, because nested objects often have no {@code equals}. */
+  private static @Nullable Object outline(@Nullable Object value, int depth) {
+    if (value == null || value instanceof Comparable) {
+      return value;
+    }
+    if (value instanceof Number) {
+      return value.toString();
+    }
+    var parts = new ArrayList<@Nullable Object>();
     if (value instanceof Collection<?> items) {
-      return items.size();
+      parts.addAll(items);
+    } else if (value instanceof Map<?, ?> entries) {
+      parts.addAll(entries.keySet());
+      parts.addAll(entries.values());
+    } else {
+      ReflectionUtils.doWithFields(
+          value.getClass(),
+          field -> parts.add(field.get(value)),
+          field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
     }
-    if (value instanceof Map<?, ?> entries) {
-      return entries.size();
-    }
-    return value == null || value instanceof Comparable ? value : value.getClass();
+    return depth == 0
+        ? parts.size()
+        : parts.stream().map(part -> outline(part, depth - 1)).toList();
   }
 
   /** Returns the errors, or none if the validator throws, because it may lack the bean's state. */

@@ -37,6 +37,9 @@ final class Failover<C extends ServerConnection>
   /** With the limits on calls and probes, this keeps a request within the duplicate window. */
   private static final Duration MAX_RETIREMENT = Duration.ofSeconds(10);
 
+  /** Up to twice this long at a slow follower, which may be the only slow node. */
+  private static final Duration SLOW_FOLLOWER_STAY = Duration.ofSeconds(30);
+
   private static final int MAX_RETIRED = 4;
   private static final int MAX_REPORTED = 16;
   private static final Duration MIN_DENIED_PAUSE = Duration.ofSeconds(2);
@@ -252,7 +255,7 @@ final class Failover<C extends ServerConnection>
       onSwitch.run();
     }
     // After a late renewal, the leader may be the very server that was just left.
-    if (reason == Reason.LEADER) {
+    if (reason == Reason.LEADER || (reason != Reason.LATE && slowness.isSlow())) {
       checkLeaderSoon();
     } else if (reason != Reason.LATE && health.ready() && followLeader(next, health)) {
       context.after(FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> first.complete(null));
@@ -302,7 +305,7 @@ final class Failover<C extends ServerConnection>
 
   /** Starts moving to the leader if the options ask for that, and returns whether it did. */
   private boolean followLeader(C connection, Health health) {
-    if (slowness.isSlow() || !slowness.loginPause().isZero()) {
+    if (!slowness.loginPause().isZero()) {
       checkLeaderSoon();
       return false;
     }
@@ -324,13 +327,18 @@ final class Failover<C extends ServerConnection>
       Duration pause = slowness.loginPause();
       // Clients that were all slow to log in must not all move at once either.
       long spread = context.random().nextLong(pause.toNanos() + 1);
-      context.after(pause.plusNanos(jitter + spread), this::checkLeader);
+      // The jitter spreads the end of the stay as well.
+      long latest =
+          now()
+              + SLOW_FOLLOWER_STAY.toNanos()
+              + jitter * SLOW_FOLLOWER_STAY.dividedBy(LEADER_SWITCH_JITTER);
+      context.after(pause.plusNanos(jitter + spread), () -> checkLeader(latest));
     }
   }
 
-  private void checkLeader() {
-    if (slowness.isSlow()) {
-      context.after(LEADER_SWITCH_JITTER, this::checkLeader);
+  private void checkLeader(long latestNanos) {
+    if (slowness.isSlow() && now() - latestNanos < 0) {
+      context.after(LEADER_SWITCH_JITTER, () -> checkLeader(latestNanos));
       return;
     }
     leaderCheckDue = false;

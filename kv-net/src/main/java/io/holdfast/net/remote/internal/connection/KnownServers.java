@@ -58,6 +58,11 @@ final class KnownServers {
     return configured.stream().anyMatch(url::isSameServer);
   }
 
+  /** Returns the most members that the cluster has advertised at once. */
+  int nodes() {
+    return clusterSize;
+  }
+
   /** Returns whether {@code url} is that of one member among several, and not a load balancer's. */
   boolean isNode(ServerUrl url) {
     return nodes.size() > 1 && nodes.stream().anyMatch(url::isSameServer);

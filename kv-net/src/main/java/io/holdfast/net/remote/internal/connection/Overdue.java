@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param limit see {@link FailoverTiming}
  * @param writeBytes the size of the unanswered writes
  * @param renewal a lease renewal that is older than the limit, or null
- * @param spare how much longer the calls and their leases can wait, and still survive a failover
+ * @param leaseLeft the least time that is left for a pending renewal, or zero to allow no patience
  */
 public record Overdue(
-    Duration waited, Duration limit, long writeBytes, @Nullable Renewal renewal, Duration spare) {
+    Duration waited,
+    Duration limit,
+    long writeBytes,
+    @Nullable Renewal renewal,
+    Duration leaseLeft) {
   /** A lease renewal in progress. Thread-safe. */
   public interface Renewal {
     boolean isDone();

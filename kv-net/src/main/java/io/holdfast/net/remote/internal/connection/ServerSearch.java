@@ -275,7 +275,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long awaitingGreeting(Reason why) {
     Duration age =
         limit.multipliedBy(context.slowness().isSlow() ? 2 : why == Reason.CLOSED ? 1 : 0);
-    return rounds.stream().flatMap(round -> round.awaitingGreeting(age)).distinct().count();
+    long count = rounds.stream().flatMap(round -> round.awaitingGreeting(age)).distinct().count();
+    // A hung minority alone must not reach the limit on logins.
+    return Math.max(0, count - Math.max(0, context.servers().nodes() / 2 - 1));
   }
 
   @Override

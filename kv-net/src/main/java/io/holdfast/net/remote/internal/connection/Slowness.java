@@ -126,7 +126,11 @@ final class Slowness {
               requestTimeout.minus(overdue.waited()));
     }
     Duration left = limit.plus(min(limit, known.last.took)).minus(waited);
-    return max(max(Duration.ZERO, atLeast), min(left, overdue.spare().minus(known.last.took)));
+    Duration failover = limit.plus(known.last.took);
+    left = min(left, requestTimeout.minus(overdue.waited()).minus(failover));
+    // Twice the reserve of a call, because a lost lease costs more.
+    left = min(left, overdue.leaseLeft().minus(failover.multipliedBy(2)));
+    return max(Duration.ZERO, max(atLeast, left));
   }
 
   private Duration since(Late event) {

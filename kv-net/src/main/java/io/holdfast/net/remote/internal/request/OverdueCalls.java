@@ -19,7 +19,6 @@ final class OverdueCalls {
   private final Clock clock;
   private final FailoverLimit failoverLimit;
   private final LeaseDeadlines leases;
-  private final Duration requestTimeout;
   private final DeadlineTimer deadlineTimer;
 
   /** {@code pendingCalls} is the caller's concurrent set, which this class only reads. */
@@ -33,7 +32,6 @@ final class OverdueCalls {
     this.clock = scheduler.clock();
     this.failoverLimit = new FailoverLimit(clock, options);
     this.leases = new LeaseDeadlines(clock);
-    this.requestTimeout = options.requestTimeout();
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
   }
 
@@ -87,13 +85,13 @@ final class OverdueCalls {
     }
     long untilProbe = FailoverTiming.probeAfter(limit).toNanos() - oldest;
     if (untilProbe <= 0) {
-      // A call gets one limit for a failover. A lease gets two, because its loss costs more.
-      long spare =
-          Math.min(requestTimeout.toNanos() - oldest, leaseLeft - limit.toNanos())
-              - limit.toNanos();
       transport.checkServer(
           new Overdue(
-              Duration.ofNanos(oldest), limit, writeBytes, lateRenewal, Duration.ofNanos(spare)));
+              Duration.ofNanos(oldest),
+              limit,
+              writeBytes,
+              lateRenewal,
+              Duration.ofNanos(leaseLeft)));
       next = Math.min(next, FailoverTiming.interval(limit).toNanos());
     } else if (oldest >= 0) {
       next = Math.min(next, untilProbe);

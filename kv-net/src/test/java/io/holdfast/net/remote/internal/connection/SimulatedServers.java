@@ -49,6 +49,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   List<String> advertised = List.of("n1:4222", "n2:4222", "n3:4222");
   Duration writeTime = Duration.ZERO;
 
+  /** The host that the servers name as their leader, or empty. */
+  String leader = "";
+
   /** How long the handshake and login take after an immediate greeting. */
   Duration loginTime = Duration.ZERO;
 
@@ -197,7 +200,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
           () ->
               new Health(
                   state() != State.ISOLATED,
-                  "",
+                  leader.isEmpty() || leader.equals(host) ? "" : leader + ":4222",
                   new StoreId(clusters.getOrDefault(host, "ours"), "")));
     }
 
@@ -218,7 +221,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     @Override
     public boolean isAccepted() {
-      return HOSTS.contains(host) && state() != State.DOWN;
+      return states.containsKey(host) && state() != State.DOWN;
     }
 
     @Override

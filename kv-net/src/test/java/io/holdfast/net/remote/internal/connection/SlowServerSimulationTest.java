@@ -121,6 +121,40 @@ class SlowServerSimulationTest {
     assertTrue(silent.isClosed());
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 2", "900, 62"})
+  void shouldMoveToTheLeaderAfterAPromptAnswerOrAfterAMinute(int answerMillis, int seconds) {
+    client = connect(RemoteOptions.to("n1").preferLeader());
+    becomeSlow();
+    servers.leader = "n2";
+    servers.advertise();
+    for (int i = 0; i < 10; i++) {
+      becomeSlow();
+    }
+    assertEquals("n1", client.current().host);
+
+    Duration end = scheduler.elapsed().plusSeconds(seconds);
+    while (scheduler.elapsed().compareTo(end) < 0) {
+      answerAfter(ofMillis(answerMillis), WRITE);
+    }
+
+    assertEquals("n2", client.current().host);
+  }
+
+  @Test
+  void shouldRepeatTheSearchAlthoughTwoOfFiveNodesHang() {
+    servers.advertised = List.of("n1:4222", "n2:4222", "n3:4222", "n4:4222", "n5:4222");
+    servers.advertise();
+    becomeSlow();
+    List.of("n4", "n5").forEach(host -> servers.set(host, State.HUNG));
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.DOWN));
+    scheduler.advance(ofMillis(700));
+
+    servers.set("n2", State.HEALTHY);
+
+    assertTrue(scheduler.runUntil(client.failover::isConnected, ofMillis(1500)));
+  }
+
   @Test
   void shouldNotTakeOnePauseForSlowness() {
     servers.writeTime = LATE;
@@ -149,7 +183,7 @@ class SlowServerSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3000, 2100", "4000, 1500"})
+  @CsvSource({"2000, 2200", "3300, 1500"})
   void shouldLeaveASlowServerWhileAFailoverFitsTheLease(int sinceRenewalMillis, int millis) {
     answerAfter(LATE, WRITE);
     answerAfter(LATE, RENEWAL);

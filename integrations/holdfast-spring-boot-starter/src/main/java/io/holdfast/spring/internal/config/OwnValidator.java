@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.config;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.BeanPropertyBindingResult;
 import org.springframework.validation.FieldError;
@@ -60,7 +62,10 @@ final class OwnValidator {
     } else if (value instanceof Map<?, ?> entries) {
       parts.addAll(entries.keySet());
       parts.addAll(entries.values());
+    } else if (value.getClass().isArray()) {
+      parts.addAll(Arrays.asList(ObjectUtils.toObjectArray(value)));
     } else {
+      parts.add(value.getClass().getName());
       ReflectionUtils.doWithFields(
           value.getClass(),
           field -> parts.add(field.get(value)),

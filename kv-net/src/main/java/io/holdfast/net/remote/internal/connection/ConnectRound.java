@@ -256,15 +256,15 @@ final class ConnectRound<C extends ServerConnection> {
   }
 
   /**
-   * Returns the addresses of the attempts younger than {@code age} that a node has accepted, but
-   * not greeted. Behind any other address, the next attempt may reach another node.
+   * Returns the URLs of the attempts younger than {@code age} that a node has accepted, but not
+   * greeted. Behind any other address, the next attempt may reach another node.
    */
   Stream<String> awaitingGreeting(Duration age) {
     return attempts.keySet().stream()
         .filter(connection -> connection.progress() == 0 && connection.isAccepted())
         .filter(connection -> context.servers().isNode(connection.endpoint().url()))
         .filter(connection -> age(connection).compareTo(age) < 0)
-        .map(connection -> connection.endpoint().key());
+        .map(connection -> connection.endpoint().url().toString());
   }
 
   /** Returns whether a result is still to come. */

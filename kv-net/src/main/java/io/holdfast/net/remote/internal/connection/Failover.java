@@ -203,7 +203,7 @@ final class Failover<C extends ServerConnection>
 
   private void renewElsewhere(C connection, Overdue overdue) {
     Overdue.Renewal renewal = overdue.renewal();
-    if (renewal != null && !isPatient()) {
+    if (renewal != null && !isPatient() && !slowness.awaitsRenewal(overdue)) {
       servers.failed(connection.endpoint());
       search.startForRenewal(renewal);
     }
@@ -255,9 +255,11 @@ final class Failover<C extends ServerConnection>
       onSwitch.run();
     }
     // After a late renewal, the leader may be the very server that was just left.
-    if (reason == Reason.LEADER || (reason != Reason.LATE && slowness.isSlow())) {
+    if (reason == Reason.LATE) {
+      leaderCheckDue = false;
+    } else if (reason == Reason.LEADER || slowness.isSlow()) {
       checkLeaderSoon();
-    } else if (reason != Reason.LATE && health.ready() && followLeader(next, health)) {
+    } else if (health.ready() && followLeader(next, health)) {
       context.after(FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> first.complete(null));
       return;
     }
@@ -337,6 +339,9 @@ final class Failover<C extends ServerConnection>
   }
 
   private void checkLeader(long latestNanos) {
+    if (!leaderCheckDue) {
+      return;
+    }
     if (slowness.isSlow() && now() - latestNanos < 0) {
       context.after(LEADER_SWITCH_JITTER, () -> checkLeader(latestNanos));
       return;

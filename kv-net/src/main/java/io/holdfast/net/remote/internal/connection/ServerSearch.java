@@ -58,6 +58,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** The search in progress. A timer does nothing once its search has been replaced. */
   private final class Search {
     final StoreChange change;
+    final Reason firstReason;
     Reason reason;
     Overdue.@Nullable Renewal renewal;
 
@@ -65,6 +66,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     @Nullable ConnectRound<C> newest;
 
     Search(Reason reason, @Nullable Search replaced) {
+      this.firstReason = reason;
       this.reason = reason;
       this.change =
           replaced == null
@@ -256,7 +258,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
           if (search != owner) {
             return;
           }
-          if (logins() + awaitingGreeting(owner.reason) < MAX_LOGINS) {
+          if (logins() + awaitingGreeting(owner) < MAX_LOGINS) {
             startRound(owner, context.servers().all());
           } else {
             scheduleRound(owner, FailoverTiming.interval(limit));
@@ -269,12 +271,14 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   }
 
   /**
-   * A hung node accepts too, so an attempt counts only briefly. Without a sign of slowness, only a
-   * closed connection leaves the time for that, because no limit has passed to detect it.
+   * A hung node accepts too, so an attempt counts only briefly, and only after a closed connection.
+   * Any other fault has used up that time before it was detected.
    */
-  private long awaitingGreeting(Reason why) {
-    Duration age =
-        limit.multipliedBy(context.slowness().isSlow() ? 2 : why == Reason.CLOSED ? 1 : 0);
+  private long awaitingGreeting(Search owner) {
+    if (owner.firstReason != Reason.CLOSED) {
+      return 0;
+    }
+    Duration age = limit.multipliedBy(context.slowness().isSlow() ? 2 : 1);
     long count = rounds.stream().flatMap(round -> round.awaitingGreeting(age)).distinct().count();
     // A hung minority alone must not reach the limit on logins.
     return Math.max(0, count - Math.max(0, context.servers().nodes() / 2 - 1));

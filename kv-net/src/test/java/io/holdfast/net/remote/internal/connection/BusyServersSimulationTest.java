@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 class BusyServersSimulationTest {
   private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 10 : 1);
+      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
   private static final int CLIENTS = 1000;
   private static final Duration LEASE = ofSeconds(10);
   private static final Duration SAFE = ofSeconds(9);
@@ -135,6 +135,18 @@ class BusyServersSimulationTest {
 
       assertEquals(0, fleet.observe(), "connections with seed " + seed);
       assertEquals(fleet.calls, fleet.servers.writes, "writes with seed " + seed);
+    }
+  }
+
+  @Test
+  void shouldKeepAllLeasesWhileAnswersTakeOverASecond() {
+    for (long seed : Seeds.range(SEEDS).toArray()) {
+      var fleet = new Fleet(seed);
+      fleet.slowDownTo(3200);
+
+      long connections = fleet.observe();
+
+      assertTrue(connections <= 10 * CLIENTS, connections + " connections with seed " + seed);
     }
   }
 

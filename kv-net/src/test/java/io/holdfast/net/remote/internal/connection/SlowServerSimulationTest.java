@@ -142,6 +142,21 @@ class SlowServerSimulationTest {
   }
 
   @Test
+  void shouldNotReturnToASlowLeaderThatHeldARenewal() {
+    servers.leader = "n1";
+    client = connect(RemoteOptions.to("n1").preferLeader());
+    becomeSlow();
+    servers.advertise();
+    servers.set("n1", State.STUCK);
+
+    assertFalse(await(RENEWAL).isCompletedExceptionally());
+    Link chosen = client.current();
+    scheduler.advance(ofSeconds(5));
+
+    assertEquals(chosen, client.current());
+  }
+
+  @Test
   void shouldRepeatTheSearchAlthoughTwoOfFiveNodesHang() {
     servers.advertised = List.of("n1:4222", "n2:4222", "n3:4222", "n4:4222", "n5:4222");
     servers.advertise();
@@ -190,6 +205,20 @@ class SlowServerSimulationTest {
     scheduler.advance(ofMillis(sinceRenewalMillis).minus(LATE));
 
     assertFailsOverAfter(ofMillis(millis), State.HUNG, RENEWAL);
+  }
+
+  @Test
+  void shouldSearchForALateRenewalOnlyWhenItsLeaseGetsShort() {
+    answerAfter(LATE, WRITE);
+    answerAfter(LATE, RENEWAL);
+    scheduler.advance(ofMillis(3500).minus(LATE));
+    servers.set("n1", State.STUCK);
+    var renewal = client.requester.send(RENEWAL).toCompletableFuture();
+
+    scheduler.advance(ofMillis(2400));
+    assertEquals(1, servers.links.size());
+
+    assertTrue(scheduler.runUntil(renewal::isDone, ofSeconds(1)));
   }
 
   @Test

@@ -203,7 +203,7 @@ final class Failover<C extends ServerConnection>
 
   private void renewElsewhere(C connection, Overdue overdue) {
     Overdue.Renewal renewal = overdue.renewal();
-    if (renewal != null && !isPatient() && !slowness.awaitsRenewal(overdue)) {
+    if (renewal != null && !isPatient()) {
       servers.failed(connection.endpoint());
       search.startForRenewal(renewal);
     }

@@ -133,17 +133,6 @@ final class Slowness {
     return max(Duration.ZERO, max(atLeast, left));
   }
 
-  /**
-   * Returns whether a late renewal stays with a server that reports itself ready. If all are slow,
-   * another one would be no quicker, and if only this one is, a failover needs little time.
-   */
-  boolean awaitsRenewal(Overdue overdue) {
-    Duration twice = overdue.limit().multipliedBy(2);
-    return isSlow()
-        && overdue.waited().compareTo(twice) < 0
-        && overdue.leaseLeft().compareTo(twice) > 0;
-  }
-
   private Duration since(Late event) {
     return Duration.ofNanos(clock.nanos() - event.arrivedNanos);
   }

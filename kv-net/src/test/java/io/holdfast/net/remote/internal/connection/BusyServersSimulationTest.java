@@ -82,8 +82,12 @@ class BusyServersSimulationTest {
       servers.links.removeIf(Link::isClosed);
       int before = servers.links.size();
       scheduler.advance(ofSeconds(20));
-      assertEquals(0, services.stream().filter(Service::hasLost).count(), "lost with seed " + seed);
+      assertNoLeaseLost();
       return servers.links.stream().skip(before).filter(Link::isAccepted).count();
+    }
+
+    void assertNoLeaseLost() {
+      assertEquals(0, services.stream().filter(Service::hasLost).count(), "lost with seed " + seed);
     }
 
     private final class Service {
@@ -144,9 +148,9 @@ class BusyServersSimulationTest {
       var fleet = new Fleet(seed);
       fleet.slowDownTo(3200);
 
-      long connections = fleet.observe();
+      fleet.scheduler.advance(ofSeconds(20));
 
-      assertTrue(connections <= 10 * CLIENTS, connections + " connections with seed " + seed);
+      fleet.assertNoLeaseLost();
     }
   }
 

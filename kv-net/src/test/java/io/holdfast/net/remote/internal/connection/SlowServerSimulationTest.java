@@ -208,20 +208,6 @@ class SlowServerSimulationTest {
   }
 
   @Test
-  void shouldSearchForALateRenewalOnlyWhenItsLeaseGetsShort() {
-    answerAfter(LATE, WRITE);
-    answerAfter(LATE, RENEWAL);
-    scheduler.advance(ofMillis(3500).minus(LATE));
-    servers.set("n1", State.STUCK);
-    var renewal = client.requester.send(RENEWAL).toCompletableFuture();
-
-    scheduler.advance(ofMillis(2400));
-    assertEquals(1, servers.links.size());
-
-    assertTrue(scheduler.runUntil(renewal::isDone, ofSeconds(1)));
-  }
-
-  @Test
   void shouldNotDelayARenewalWhoseDeadlineIsUnknown() {
     becomeSlow();
 

@@ -164,8 +164,15 @@ public final class RemoteOptions {
   }
 
   ConnectionSettings connectionSettings() {
+    Optional<SSLContext> tls = tls();
     return new ConnectionSettings(
-        this, values.servers, redactedUrls(), login(), tls(), values.tlsFirst);
+        this,
+        values.servers,
+        redactedUrls(),
+        login(),
+        tls,
+        values.tlsFirst,
+        tls.isPresent() && !values.customTls);
   }
 
   @Override
@@ -233,6 +240,7 @@ public final class RemoteOptions {
     private @Nullable ClientCredentials login;
     private @Nullable SSLContext tls;
     private boolean tlsFirst;
+    private boolean customTls;
     private boolean preferLeader;
     private boolean ignoreLeader;
     private @Nullable String domain;
@@ -467,6 +475,7 @@ public final class RemoteOptions {
      */
     public Builder tls(SSLContext context) {
       tls = context;
+      customTls = true;
       return this;
     }
 
@@ -481,6 +490,7 @@ public final class RemoteOptions {
     public Builder tls(ClientTls files) {
       tls = files.context();
       tlsFirst = files.first();
+      customTls = false;
       return this;
     }
 

@@ -113,6 +113,9 @@ final class ConnectRound<C extends ServerConnection> {
   }
 
   private void resolved(ServerUrl url, @Nullable List<String> addresses, String otherwise) {
+    if (addresses != null) {
+      context.servers().resolved(url, addresses);
+    }
     if (cancelled || !resolving.remove(url)) {
       return;
     }
@@ -121,11 +124,14 @@ final class ConnectRound<C extends ServerConnection> {
           url,
           new AttemptFailedException(
               AttemptFailedException.Kind.UNAVAILABLE, "host '" + url.host() + "' " + otherwise));
-    }
-    for (String address : addresses == null ? List.<String>of() : addresses) {
-      // Among servers of equal rank, the order is random.
-      waiting.add(
-          context.random().nextInt(waiting.size() + 1), context.servers().endpoint(url, address));
+      if (!started) {
+        addRemembered(url);
+      }
+    } else {
+      addresses.forEach(address -> add(context.servers().endpoint(url, address)));
+      List.copyOf(attempts.keySet()).stream()
+          .filter(connection -> context.servers().isOutdated(connection.endpoint()))
+          .forEach(this::reject);
     }
     if (started) {
       advance();
@@ -134,9 +140,19 @@ final class ConnectRound<C extends ServerConnection> {
     }
   }
 
+  /** Among servers of equal rank, the order is random. */
+  private void add(Endpoint endpoint) {
+    waiting.add(context.random().nextInt(waiting.size() + 1), endpoint);
+  }
+
+  private void addRemembered(ServerUrl url) {
+    context.servers().remembered(url).forEach(this::add);
+  }
+
   private void begin() {
     if (!started) {
       started = true;
+      resolving.forEach(this::addRemembered);
       advance();
     }
   }
@@ -147,6 +163,9 @@ final class ConnectRound<C extends ServerConnection> {
       return;
     }
     Endpoint next = takeNext();
+    while (next != null && next.remembered() && !context.servers().tryFallBack(next.url())) {
+      next = takeNext();
+    }
     if (next == null) {
       owner.exhausted(this);
       return;
@@ -170,16 +189,24 @@ final class ConnectRound<C extends ServerConnection> {
             });
   }
 
-  /** Alternates unproven and configured addresses, so that unreachable ones do not add up. */
+  /**
+   * Alternates unproven and configured addresses, so that unreachable ones do not add up.
+   * Remembered addresses come last.
+   */
   private @Nullable Endpoint takeNext() {
     waiting.removeIf(endpoint -> seen.contains(endpoint.key()));
+    waiting.removeIf(context.servers()::isOutdated);
     Endpoint next =
         waiting.stream()
             .min(
-                Comparator.comparing((Endpoint each) -> afterUnproven && !each.configured())
+                Comparator.comparing(Endpoint::remembered)
+                    .thenComparing(each -> afterUnproven && !each.configured())
                     .thenComparingLong(context.servers()::rank))
             .orElse(null);
-    if (next != null) {
+    if (next != null && next.remembered()) {
+      // Not marked as seen: a late lookup may confirm the address, also for another store.
+      waiting.removeIf(each -> each.remembered() && each.key().equals(next.key()));
+    } else if (next != null) {
       waiting.remove(next);
       seen.add(next.key());
     }

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLContext;
  *
  * @param redactedUrls the server URLs with credentials masked
  * @param tlsFirst whether the TLS handshake precedes {@code INFO}
+ * @param verifiesHostNames whether TLS certainly verifies names, which a custom context may not
  */
 public record ConnectionSettings(
     RemoteOptions options,
@@ -18,7 +19,8 @@ public record ConnectionSettings(
     String redactedUrls,
     Optional<ClientCredentials> login,
     Optional<SSLContext> tls,
-    boolean tlsFirst) {
+    boolean tlsFirst,
+    boolean verifiesHostNames) {
   private static final double BACKOFF_GROWTH = 2;
   private static final double JITTER = 0.5;
 

@@ -93,7 +93,7 @@ final class Failover<C extends ServerConnection>
     this.firstFailures = new FirstFailures(settings.redactedUrls());
     this.supervisor = new Supervisor("the connection to " + settings.redactedUrls(), scheduler);
     this.mailbox = supervisor.mailbox();
-    this.servers = new KnownServers(settings.servers());
+    this.servers = new KnownServers(settings.servers(), settings.verifiesHostNames());
     this.slowness = new Slowness(scheduler.clock(), options.requestTimeout());
     Duration attempt = options.connectTimeout().plus(options.requestTimeout());
     this.context =

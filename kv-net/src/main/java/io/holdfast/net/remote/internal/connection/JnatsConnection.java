@@ -337,14 +337,27 @@ final class JnatsConnection implements ServerConnection {
       inOrder(() -> attempt.greeted(line));
       identity = ServerIdentity.of(line);
       ServerIdentity cluster = endpoint.cluster();
-      if (cluster != null && !cluster.admits(identity)) {
-        var stranger =
-            new AttemptFailedException(
-                AttemptFailedException.Kind.UNTRUSTED_SERVER,
-                "the advertised server is not part of the cluster, so the client did not log in");
-        opened.completeExceptionally(stranger);
-        throw stranger;
+      if (cluster == null) {
+        return;
       }
+      boolean admitted = cluster.admits(identity);
+      boolean verified = cluster.hasSameId(identity) || connector.settings().verifiesHostNames();
+      if (endpoint.remembered() && !(admitted && verified)) {
+        throw refuse(
+            AttemptFailedException.Kind.UNAVAILABLE,
+            "the host's last known address leads to an unknown server, check the DNS");
+      }
+      if (!admitted) {
+        throw refuse(
+            AttemptFailedException.Kind.UNTRUSTED_SERVER,
+            "the advertised server is not part of the cluster, so the client did not log in");
+      }
+    }
+
+    private IOException refuse(AttemptFailedException.Kind kind, String reason) {
+      var failure = new AttemptFailedException(kind, reason);
+      opened.completeExceptionally(failure);
+      return failure;
     }
 
     @Override

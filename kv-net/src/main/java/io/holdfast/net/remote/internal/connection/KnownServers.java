@@ -31,6 +31,9 @@ final class KnownServers {
   private final List<ServerUrl> configured;
   private final Map<String, ServerUrl> advertised = new LinkedHashMap<>();
   private final Map<String, History> histories = new LinkedHashMap<>();
+  private final Map<String, List<String>> lastAddresses = new LinkedHashMap<>();
+  private final boolean verifiesHostNames;
+  private boolean warnedOfDns;
   private List<ServerUrl> nodes = List.of();
   private StoreId store = StoreId.UNKNOWN;
   private boolean atOwnStore;
@@ -44,8 +47,9 @@ final class KnownServers {
 
   private long failures;
 
-  KnownServers(List<ServerUrl> configured) {
+  KnownServers(List<ServerUrl> configured, boolean verifiesHostNames) {
     this.configured = configured;
+    this.verifiesHostNames = verifiesHostNames;
   }
 
   List<ServerUrl> all() {
@@ -71,8 +75,47 @@ final class KnownServers {
   /** Returns an address of a server, with what the client must verify there. */
   Endpoint endpoint(ServerUrl url, String address) {
     return isConfigured(url)
-        ? new Endpoint(url, address, true, null, "")
-        : new Endpoint(url, address, false, identity, url.isAddress() ? dialledName : "");
+        ? new Endpoint(url, address, true, null, "", false)
+        : new Endpoint(url, address, false, identity, url.isAddress() ? dialledName : "", false);
+  }
+
+  /** Records the answer to a lookup, which replaces the earlier one. */
+  void resolved(ServerUrl url, List<String> addresses) {
+    if (!url.isAddress()) {
+      remember(lastAddresses, url.host(), addresses);
+    }
+  }
+
+  /** Returns where a name last led. Before the first connection, nothing could be verified. */
+  List<Endpoint> remembered(ServerUrl url) {
+    return identity == null
+        ? List.of()
+        : lastAddressesOf(url).stream()
+            .map(address -> new Endpoint(url, address, isConfigured(url), identity, "", true))
+            .toList();
+  }
+
+  private List<String> lastAddressesOf(ServerUrl url) {
+    return lastAddresses.getOrDefault(url.host(), List.of());
+  }
+
+  /** Returns whether a later lookup has contradicted a remembered address. */
+  boolean isOutdated(Endpoint endpoint) {
+    return endpoint.remembered() && !lastAddressesOf(endpoint.url()).contains(endpoint.address());
+  }
+
+  /** Warns once that a name does not resolve, and returns whether its old address can be tried. */
+  boolean tryFallBack(ServerUrl url) {
+    boolean verifiable = verifiesHostNames || (identity != null && identity.hasSameId(identity));
+    if (!warnedOfDns) {
+      warnedOfDns = true;
+      log.warn(
+          "The DNS lookup of host '{}' has failed or is slow, so the client {}; check the name"
+              + " service",
+          url.host(),
+          verifiable ? "tries the last known addresses" : "waits for it");
+    }
+    return verifiable;
   }
 
   /** Returns the URL of an advertised {@code HOST:PORT}, or empty if that is malformed. */
@@ -139,6 +182,9 @@ final class KnownServers {
    * for example from the other end of a tunnel.
    */
   boolean isTrusted(Endpoint endpoint, Health health) {
+    if (endpoint.remembered()) {
+      return !isOutdated(endpoint) && store.matches(health.store());
+    }
     return endpoint.configured() || isSameCluster(health);
   }
 
@@ -157,6 +203,7 @@ final class KnownServers {
   }
 
   void succeeded(Endpoint endpoint) {
+    warnedOfDns &= endpoint.remembered();
     remember(histories, endpoint.key(), new History(true, 0));
   }
 

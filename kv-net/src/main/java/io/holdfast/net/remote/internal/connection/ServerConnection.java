@@ -53,13 +53,15 @@ interface ServerConnection {
    * @param configured whether the user listed the URL, rather than a server advertising it
    * @param cluster the identity that must admit the server before the client logs in, or null
    * @param alias a name that the server's certificate may have instead of the URL's host, or empty
+   * @param remembered whether the address is from an earlier lookup, and may have been reused
    */
   record Endpoint(
       ServerUrl url,
       String address,
       boolean configured,
       @Nullable ServerIdentity cluster,
-      String alias) {
+      String alias,
+      boolean remembered) {
     /** Identifies the server, whichever name led to it. */
     String key() {
       return address + ":" + url.port();

@@ -30,6 +30,11 @@ record ServerIdentity(boolean holdfast, String name, String id, boolean hasPeers
     }
   }
 
+  /** Returns whether {@code other} says that it is a node of this very cluster. */
+  boolean hasSameId(ServerIdentity other) {
+    return !id.isEmpty() && id.equals(other.id);
+  }
+
   /** Returns whether {@code other} can be a node of this server's cluster. */
   boolean admits(ServerIdentity other) {
     if (holdfast != other.holdfast) {

@@ -34,6 +34,12 @@ record StoreId(String cluster, String directory) {
     return !cluster.equals(other.cluster);
   }
 
+  /** Returns whether nothing suggests two stores. A store in memory is new at each start. */
+  boolean matches(StoreId other) {
+    return cluster.equals(other.cluster)
+        && (!isStandalone() || (!directory.isEmpty() && directory.equals(other.directory)));
+  }
+
   private boolean isStandalone() {
     return cluster.equals(InfoReply.STANDALONE);
   }

@@ -67,7 +67,8 @@ public final class StoreSurvey {
 
   private CompletableFuture<Void> ask(ServerUrl url, String address) {
     String server = url.isAddress() ? url.toString() : url + " (" + address + ")";
-    JnatsConnection connection = connector.create(new Endpoint(url, address, true, null, ""));
+    JnatsConnection connection =
+        connector.create(new Endpoint(url, address, true, null, "", false));
     var health = connection.open(new NoEvents()).toCompletableFuture();
     var unused = ended.thenRun(connection::abort);
     return health.thenAccept(found -> answers.add(new Answer(server, found.store())));

@@ -14,7 +14,7 @@ class JnatsConnectorTest {
     var options = RemoteOptions.to("nats://127.0.0.1:4222").build();
     var settings =
         new ConnectionSettings(
-            options, List.of(), "unused", Optional.empty(), Optional.empty(), false);
+            options, List.of(), "unused", Optional.empty(), Optional.empty(), false, false);
     var connector = new JnatsConnector(settings, error -> {});
     ((JnatsExecutor) connector.events()).setKeepAliveTime(1, TimeUnit.DAYS);
     Thread beforeClose = connector.events().submit(Thread::currentThread).get();

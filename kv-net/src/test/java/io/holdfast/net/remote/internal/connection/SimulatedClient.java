@@ -26,6 +26,7 @@ final class SimulatedClient {
             "servers",
             Optional.empty(),
             Optional.empty(),
+            false,
             false);
     this.failover = new Failover<>(settings, servers, scheduler, random, this::reconnected);
     this.requester =

@@ -58,6 +58,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** Zero gives the servers unlimited capacity. */
   Duration stepTime = Duration.ZERO;
 
+  /** Answers the lookups of the name {@code kv}. */
+  Supplier<CompletionStage<List<String>>> lookUp = CompletableFuture::new;
+
+  ServerIdentity identity = ServerIdentity.UNKNOWN;
+
   int writes;
   int probes;
 
@@ -104,6 +109,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
   @Override
   public CompletionStage<List<String>> resolve(ServerUrl url) {
+    if (url.host().equals("kv")) {
+      return lookUp.get();
+    }
     return CompletableFuture.completedFuture(
         url.host().equals("all") ? HOSTS : List.of(url.host()));
   }
@@ -236,7 +244,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     @Override
     public ServerIdentity identity() {
-      return ServerIdentity.UNKNOWN;
+      return identity;
     }
 
     @Override

@@ -1,0 +1,82 @@
+package io.holdfast.net.remote.internal.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
+import io.holdfast.testkit.simulation.VirtualScheduler;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests in virtual time which address a client uses while the lookup of {@code kv} is overdue. */
+class RememberedAddressTest {
+  private final VirtualScheduler scheduler = new VirtualScheduler(1);
+  private final Random random = new Random(1);
+  private final SimulatedServers servers = new SimulatedServers(scheduler, random);
+
+  private SimulatedClient connect(String... addresses) {
+    servers.identity = new ServerIdentity(true, "ours", "1", true);
+    servers.advertised = List.of();
+    servers.lookUp = () -> CompletableFuture.completedFuture(List.of(addresses));
+    var client = new SimulatedClient(RemoteOptions.to("kv").build(), servers, scheduler, random);
+    var unused = client.failover.start();
+    scheduler.advance(Duration.ofSeconds(5));
+    return client;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldFailOverWithinASecondWithoutDns(boolean hangs) {
+    SimulatedClient client = connect("n1", "n2", "n3");
+    servers.lookUp =
+        () ->
+            hangs
+                ? new CompletableFuture<>()
+                : CompletableFuture.failedFuture(new UnknownHostException());
+
+    servers.set(client.current().host, State.DOWN);
+    scheduler.advance(Duration.ofSeconds(1));
+
+    assertTrue(client.failover.isConnected());
+  }
+
+  @Test
+  void shouldDiscardAnAddressIfTheLookupAnswersDuringItsLogin() {
+    SimulatedClient client = connect("n1");
+    var late = new CompletableFuture<List<String>>();
+    servers.lookUp = () -> late;
+    servers.loginTime = Duration.ofMillis(400);
+
+    client.current().abort();
+    scheduler.advance(Duration.ofMillis(400));
+    assertEquals(List.of("n1"), servers.openLinks().map(link -> link.host).toList());
+    late.complete(List.of("n2"));
+    scheduler.advance(Duration.ofSeconds(1));
+
+    assertEquals(List.of(client.current()), servers.openLinks().toList());
+    assertEquals("n2", client.current().host);
+  }
+
+  @Test
+  void shouldTryRememberedAddressesLast() {
+    SimulatedClient client = connect("n1");
+    servers.advertised = List.of("n2:4222");
+    servers.advertise();
+    servers.lookUp = () -> CompletableFuture.failedFuture(new UnknownHostException());
+    scheduler.advance(Duration.ofSeconds(5));
+
+    client.current().abort();
+    scheduler.advance(Duration.ofSeconds(1));
+
+    assertEquals("n2", client.current().host);
+    assertFalse(servers.links.stream().anyMatch(link -> link.endpoint().remembered()));
+  }
+}

@@ -35,6 +35,7 @@ import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAu
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
@@ -214,6 +215,68 @@ class SettingStatusTest {
       writer.edit().put("adjusted.size", 30).commit();
 
       awaitValue(context, "adjusted.size", "30");
+    }
+  }
+
+  @ConfigurationProperties("jwt")
+  record Jwt(Resource key, String url) implements Validator {
+    @Override
+    public boolean supports(Class<?> type) {
+      return type == Jwt.class;
+    }
+
+    @Override
+    public void validate(Object target, Errors errors) {
+      if ((key != null && !key.exists()) || (url != null && !url.startsWith("http"))) {
+        errors.reject("invalid");
+      }
+    }
+  }
+
+  @ConfigurationProperties("range")
+  record Range(int min, int max) implements Validator {
+    @Override
+    public boolean supports(Class<?> type) {
+      return type == Range.class;
+    }
+
+    @Override
+    public void validate(Object target, Errors errors) {
+      if (min > max) {
+        errors.reject("empty");
+      }
+    }
+  }
+
+  @EnableConfigurationProperties({Jwt.class, Range.class})
+  static class Records {}
+
+  @ParameterizedTest
+  @CsvSource({"jwt.key, base64:aGVsbG8=", "jwt.url, ${known.to.a.configurer}"})
+  void shouldAcceptAValueThatOnlyTheContextCanResolve(String key, String value) throws Exception {
+    try (var context = start(Records.class)) {
+      writer.edit().put(key, value).put("done", "yes").commit();
+
+      awaitValue(context, "done", "yes");
+    }
+  }
+
+  @Test
+  void shouldAcceptARejectedChangeOnceAnotherBucketMakesItValid() throws Exception {
+    var other = ConfigWriter.on(node.store().createBucket(BucketConfig.of("own")));
+    try (var context =
+        Applications.start(
+            Records.class,
+            Applications.url(node),
+            "spring.config.import=holdfast:shop,holdfast:own",
+            "holdfast.owner=a")) {
+      writer.edit().put("range.min", 20).commit();
+      awaitRejections();
+
+      other.edit().put("range.max", 50).commit();
+
+      awaitValue(context, "range.min", "20");
+      Eventually.until(LONG, "no rejection", () -> rejections().isEmpty());
     }
   }
 

@@ -27,6 +27,7 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -134,11 +135,8 @@ final class SettingsCheck {
             return null;
           }
         });
-    var binder =
-        new Binder(
-            ConfigurationPropertySources.from(sources),
-            new PropertySourcesPlaceholdersResolver(observed),
-            conversion);
+    var resolver = new PropertySourcesPlaceholdersResolver(observed);
+    var binder = binder(ConfigurationPropertySources.from(sources), resolver);
     var problems = new LinkedHashMap<Target, String>();
     for (Target target : tried) {
       if (target.type.getName().startsWith("org.springframework.")
@@ -147,17 +145,23 @@ final class SettingsCheck {
       }
       try {
         if (target.fromFactory) {
-          binder.bind(target.prefix, Bindable.of(target.type), handler(target));
+          binder.bind(target.prefix, Bindable.of(target.type), handler(target, each -> {}));
         } else {
           // A validator that refuses the values in use needs more than a scratch instance has.
           boolean validates =
               OwnValidator.appliesTo(target, context.getBeanFactory())
                   && isLikeItsCopy(target)
                   && OwnValidator.errors(target, freshInstance(target)).isEmpty();
+          var bound = new ArrayList<ConfigurationProperty>();
           Object scratch =
-              binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
+              binder.bindOrCreate(
+                  target.prefix, Bindable.of(target.type), handler(target, bound::add));
           List<String> errors = validates ? OwnValidator.errors(target, scratch) : List.of();
-          if (!errors.isEmpty()) {
+          // The application's own configurer may resolve a placeholder that the environment lacks.
+          if (!errors.isEmpty()
+              && bound.stream()
+                  .map(each -> String.valueOf(resolver.resolvePlaceholders(each.getValue())))
+                  .noneMatch(value -> value.contains("${"))) {
             problems.put(target, String.join("; ", errors));
           }
         }
@@ -169,6 +173,13 @@ final class SettingsCheck {
       }
     }
     return problems;
+  }
+
+  /** The context's editors load resources such as {@code base64:}, as they do for the real bean. */
+  private Binder binder(
+      Iterable<ConfigurationPropertySource> sources, PropertySourcesPlaceholdersResolver resolver) {
+    return new Binder(
+        sources, resolver, conversion, context.getBeanFactory()::copyRegisteredEditorsTo);
   }
 
   /** Decided before the first change, after which a bean that needs a restart differs anyway. */
@@ -195,22 +206,22 @@ final class SettingsCheck {
   private @Nullable Object freshInstance(Target target, Consumer<ConfigurationProperty> onBound) {
     var environment = context.getEnvironment();
     try {
-      return new Binder(
+      return binder(
               ConfigurationPropertySources.get(environment),
-              new PropertySourcesPlaceholdersResolver(environment),
-              conversion)
-          .bindOrCreate(
-              target.prefix,
-              Bindable.of(target.type),
-              new IgnoreTopLevelConverterNotFoundBindHandler(
-                  new BoundPropertiesTrackingBindHandler(onBound)));
+              new PropertySourcesPlaceholdersResolver(environment))
+          .bindOrCreate(target.prefix, Bindable.of(target.type), tracking(onBound));
     } catch (BindException hasDependencies) {
       return null;
     }
   }
 
-  private BindHandler handler(Target target) {
-    BindHandler plain = new IgnoreTopLevelConverterNotFoundBindHandler();
+  private static BindHandler tracking(Consumer<ConfigurationProperty> onBound) {
+    return new IgnoreTopLevelConverterNotFoundBindHandler(
+        new BoundPropertiesTrackingBindHandler(onBound));
+  }
+
+  private BindHandler handler(Target target, Consumer<ConfigurationProperty> onBound) {
+    BindHandler plain = tracking(onBound);
     Validator constraints =
         !target.fromFactory && AnnotatedElementUtils.hasAnnotation(target.type, Validated.class)
             ? validator.get()

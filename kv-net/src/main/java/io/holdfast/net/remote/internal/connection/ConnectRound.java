@@ -34,6 +34,9 @@ final class ConnectRound<C extends ServerConnection> {
 
     void unresolved(ServerUrl url, AttemptFailedException failure);
 
+    /** Reports the answer to a lookup, even if the round has been cancelled. */
+    void resolved();
+
     /** Called before each attempt, so that the owner can cancel a round that it no longer needs. */
     void cancelIfObsolete();
 
@@ -80,6 +83,7 @@ final class ConnectRound<C extends ServerConnection> {
   private @Nullable C newest;
 
   private boolean started;
+  private boolean anyNameResolved;
   private boolean afterUnproven;
   private boolean cancelled;
 
@@ -115,6 +119,8 @@ final class ConnectRound<C extends ServerConnection> {
   private void resolved(ServerUrl url, @Nullable List<String> addresses, String otherwise) {
     if (addresses != null) {
       context.servers().resolved(url, addresses);
+      anyNameResolved |= !url.isAddress();
+      owner.resolved();
     }
     if (cancelled || !resolving.remove(url)) {
       return;
@@ -163,8 +169,13 @@ final class ConnectRound<C extends ServerConnection> {
       return;
     }
     Endpoint next = takeNext();
-    while (next != null && next.remembered() && !context.servers().tryFallBack(next.url())) {
-      next = takeNext();
+    // If other names resolve, this one may only belong to a server that is restarting.
+    if (next != null && next.remembered() && !anyNameResolved) {
+      context.servers().warnOfDns(next.url());
+    }
+    if (next != null && next.remembered() && !context.servers().canVerifyStore()) {
+      waiting.clear(); // Only remembered addresses are left.
+      next = null;
     }
     if (next == null) {
       owner.exhausted(this);
@@ -200,6 +211,7 @@ final class ConnectRound<C extends ServerConnection> {
         waiting.stream()
             .min(
                 Comparator.comparing(Endpoint::remembered)
+                    .thenComparing(this::isBeingTried)
                     .thenComparing(each -> afterUnproven && !each.configured())
                     .thenComparingLong(context.servers()::rank))
             .orElse(null);
@@ -211,6 +223,11 @@ final class ConnectRound<C extends ServerConnection> {
       seen.add(next.key());
     }
     return next;
+  }
+
+  private boolean isBeingTried(Endpoint endpoint) {
+    return attempts.keySet().stream()
+        .anyMatch(each -> each.endpoint().key().equals(endpoint.key()));
   }
 
   private void awaitTurn(C connection, Duration delay, int intervals) {
@@ -297,6 +314,15 @@ final class ConnectRound<C extends ServerConnection> {
   /** Returns whether a result is still to come. */
   boolean isPending() {
     return !cancelled && !(attempts.isEmpty() && waiting.isEmpty() && resolving.isEmpty());
+  }
+
+  /** Like {@link #isPending}, but expects nothing from a remembered address that stays silent. */
+  boolean expectsResult() {
+    return isPending()
+        && !(waiting.isEmpty()
+            && resolving.isEmpty()
+            && attempts.keySet().stream()
+                .allMatch(each -> each.endpoint().remembered() && each.progress() == 0));
   }
 
   /** Aborts the attempts in progress and starts no more. */

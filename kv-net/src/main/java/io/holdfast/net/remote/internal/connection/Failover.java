@@ -296,6 +296,15 @@ final class Failover<C extends ServerConnection>
     }
   }
 
+  /** The name may have moved to a standby, which a prompt lookup would have led to. */
+  @Override
+  public void resolved() {
+    C connection = current;
+    if (connection != null && connected && servers.isOutdated(connection.endpoint())) {
+      lost(connection, "its name now leads to another address");
+    }
+  }
+
   @Override
   public void searchFailed() {
     if (current != null) {

@@ -104,18 +104,23 @@ final class KnownServers {
     return endpoint.remembered() && !lastAddressesOf(endpoint.url()).contains(endpoint.address());
   }
 
-  /** Warns once that a name does not resolve, and returns whether its old address can be tried. */
-  boolean tryFallBack(ServerUrl url) {
-    boolean verifiable = verifiesHostNames || (identity != null && identity.hasSameId(identity));
+  /** Returns whether the client could tell its own store from another at a reused address. */
+  boolean canVerifyStore() {
+    return identity != null
+        && (!identity.id().isEmpty()
+            || (verifiesHostNames && (!identity.name().isEmpty() || store.isDurableStandalone())));
+  }
+
+  /** Warns once, until the client has connected through a lookup again. */
+  void warnOfDns(ServerUrl url) {
     if (!warnedOfDns) {
       warnedOfDns = true;
       log.warn(
           "The DNS lookup of host '{}' has failed or is slow, so the client {}; check the name"
               + " service",
           url.host(),
-          verifiable ? "tries the last known addresses" : "waits for it");
+          canVerifyStore() ? "tries the last known addresses" : "waits for it");
     }
-    return verifiable;
   }
 
   /** Returns the URL of an advertised {@code HOST:PORT}, or empty if that is malformed. */
@@ -203,7 +208,11 @@ final class KnownServers {
   }
 
   void succeeded(Endpoint endpoint) {
-    warnedOfDns &= endpoint.remembered();
+    if (endpoint.remembered()) {
+      warnOfDns(endpoint.url());
+    } else if (!endpoint.url().isAddress()) {
+      warnedOfDns = false;
+    }
     remember(histories, endpoint.key(), new History(true, 0));
   }
 

@@ -89,6 +89,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     /** Reports a failure at {@code address}, which is one of {@code url} or else its host name. */
     void attemptFailed(ServerUrl url, String address, Throwable failure);
 
+    /** Reports that a lookup has answered. */
+    void resolved();
+
     /** Reports that a search has ended without a result. One for an outage never does. */
     void searchFailed();
   }
@@ -373,6 +376,11 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   public void failed(C connection, Throwable failure) {
     firstRetry.failed(connection, failure);
     client.attemptFailed(connection.endpoint().url(), connection.endpoint().key(), failure);
+  }
+
+  @Override
+  public void resolved() {
+    client.resolved();
   }
 
   @Override

@@ -77,7 +77,7 @@ final class StoreChange {
 
   /** Returns whether the end of {@code round} allows the change, which then needs a new round. */
   boolean allowAfter(ConnectRound<?> round) {
-    if (round != decidingRound || round.isPending()) {
+    if (round != decidingRound || round.expectsResult()) {
       return false;
     }
     decidingRound = null;

@@ -34,10 +34,14 @@ record StoreId(String cluster, String directory) {
     return !cluster.equals(other.cluster);
   }
 
-  /** Returns whether nothing suggests two stores. A store in memory is new at each start. */
+  /** Returns whether nothing suggests two stores. */
   boolean matches(StoreId other) {
-    return cluster.equals(other.cluster)
-        && (!isStandalone() || (!directory.isEmpty() && directory.equals(other.directory)));
+    return cluster.equals(other.cluster) && (!isStandalone() || directory.equals(other.directory));
+  }
+
+  /** A server in memory has no directory, and is a new store at each start. */
+  boolean isDurableStandalone() {
+    return isStandalone() && !directory.isEmpty();
   }
 
   private boolean isStandalone() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.net.UnknownHostException;
@@ -14,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests in virtual time which address a client uses while the lookup of {@code kv} is overdue. */
@@ -23,10 +25,14 @@ class RememberedAddressTest {
   private final SimulatedServers servers = new SimulatedServers(scheduler, random);
 
   private SimulatedClient connect(String... addresses) {
+    return connect(RemoteOptions.to("kv").build(), addresses);
+  }
+
+  private SimulatedClient connect(RemoteOptions options, String... addresses) {
     servers.identity = new ServerIdentity(true, "ours", "1", true);
     servers.advertised = List.of();
     servers.lookUp = () -> CompletableFuture.completedFuture(List.of(addresses));
-    var client = new SimulatedClient(RemoteOptions.to("kv").build(), servers, scheduler, random);
+    var client = new SimulatedClient(options, servers, scheduler, random);
     var unused = client.failover.start();
     scheduler.advance(Duration.ofSeconds(5));
     return client;
@@ -63,6 +69,53 @@ class RememberedAddressTest {
 
     assertEquals(List.of(client.current()), servers.openLinks().toList());
     assertEquals("n2", client.current().host);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HEALTHY", "ISOLATED", "HUNG", "DOWN"})
+  void shouldFollowASlowLookupToAStandby(State old) {
+    SimulatedClient client = connect("n1");
+    servers.clusters.put("n2", "standby");
+    servers.lookUp =
+        () -> {
+          var answer = new CompletableFuture<List<String>>();
+          scheduler.schedule(Duration.ofMillis(400), () -> answer.complete(List.of("n2")));
+          return answer;
+        };
+
+    servers.set("n1", old);
+    client.current().abort();
+    scheduler.advance(Duration.ofSeconds(3));
+
+    assertEquals("n2", client.current().host);
+  }
+
+  @Test
+  void shouldChangeToAStandbyPromptlyIfTheAddressOfARemovedNameIsSilent() {
+    servers.set("n2", State.DOWN);
+    SimulatedClient client = connect(RemoteOptions.to("kv", "n2").build(), "n1");
+    servers.clusters.put("n2", "standby");
+    servers.set("n2", State.HEALTHY);
+    servers.lookUp = () -> CompletableFuture.failedFuture(new UnknownHostException());
+
+    servers.set("n1", State.HUNG);
+    client.current().abort();
+    scheduler.advance(Duration.ofSeconds(1));
+
+    assertEquals("n2", client.current().host);
+  }
+
+  @Test
+  void shouldNotTryTheOldAddressOfAServerThatHasNoIdentity() {
+    var known = new KnownServers(List.of(ServerUrl.of("tls://kv")), true);
+    servers.identity = ServerIdentity.UNKNOWN;
+    var link = servers.create(known.endpoint(ServerUrl.of("tls://kv"), "n1"));
+    known.learn(new Health(true, "", StoreId.NATS), link);
+    assertFalse(known.canVerifyStore());
+
+    servers.identity = new ServerIdentity(false, "east", "", true);
+    known.learn(new Health(true, "", StoreId.NATS), link);
+    assertTrue(known.canVerifyStore());
   }
 
   @Test

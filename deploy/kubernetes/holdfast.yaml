@@ -44,7 +44,7 @@ spec:
   replicas: 3
   # The first pod cannot become ready alone.
   podManagementPolicy: Parallel
-  # A rolling update would stop a second pod while one is down. See docs/operations/kubernetes.md for updates.
+  # A rolling update would stop a second pod while one is down. ../kubernetes-ha enables it with a hook that waits.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: holdfast}

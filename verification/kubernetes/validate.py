@@ -1,4 +1,4 @@
-"""Validates deploy/kubernetes strictly against the schemas of Kubernetes and the Prometheus Operator.
+"""Validates deploy/kubernetes and its overlay strictly against the schemas of Kubernetes and the Prometheus Operator.
 
 Usage: validate.py CRD_DIRECTORY < OBJECTS
 """
@@ -37,8 +37,10 @@ def validate(resource):
         subprocess.run(["promtool", "check", "rules", "/dev/stdin"], input=yaml.dump(resource["spec"]), text=True, check=True)
 
 
-objects = {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(sys.stdin) if each}
-for (kind, name), resource in objects.items():
+objects = {}
+for resource in filter(None, yaml.safe_load_all(sys.stdin)):
+    kind, name = resource["kind"], resource["metadata"]["name"]
+    objects[kind, name] = resource
     validate(resource)
     assert resource["metadata"]["labels"]["app.kubernetes.io/part-of"] == "holdfast", f"{kind} {name} has no labels"
     print(f"valid: {kind} {name}")

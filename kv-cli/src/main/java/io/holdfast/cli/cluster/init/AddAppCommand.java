@@ -49,12 +49,13 @@ public final class AddAppCommand extends DirectoryCommand {
       files.put(file, users.with(account.entry(rights)));
     }
     Path trusted = cluster.absolute("ca.pem");
+    String url = ClusterFiles.withPods(cluster.url());
     Map<String, String> logins =
         Map.of(
-            name + ".env", account.environment(cluster.url(), trusted),
+            name + ".env", account.environment(url, trusted),
             name + ".password", account.passwordFile(),
             name + ".properties",
-                account.properties(cluster.url(), trusted) + account.ownBucketProperties());
+                account.properties(url, trusted) + account.ownBucketProperties());
     for (String file : logins.keySet()) {
       if (cluster.has(file)) {
         throw new AlreadyExistsException(

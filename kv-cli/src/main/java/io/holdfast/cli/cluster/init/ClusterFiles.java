@@ -9,10 +9,14 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Prepares a cluster's files in memory, and then writes them. Single-use. */
 final class ClusterFiles {
+  private static final List<String> PODS = List.of("holdfast-0", "holdfast-1", "holdfast-2");
+  private static final Pattern SERVICE = Pattern.compile("tls://holdfast\\.([a-z0-9-]+)\\.svc:4222");
+
   private final Path directory;
   private final String application;
   private final CertificateAuthority authority;
@@ -80,7 +84,7 @@ final class ClusterFiles {
   /** Adds the secret that the Kubernetes manifest mounts, and returns the service's URL. */
   String addKubernetesSecret(String namespace) throws GeneralSecurityException {
     String service = "holdfast." + namespace;
-    for (String pod : List.of("holdfast-0", "holdfast-1", "holdfast-2")) {
+    for (String pod : PODS) {
       var issued =
           authority.issue(
               pod,
@@ -106,6 +110,20 @@ final class ClusterFiles {
     }
     files.put("server/holdfast.conf", "watch_files: true\n" + UsersFile.of(users));
     return "tls://" + service + ".svc:4222";
+  }
+
+  /**
+   * Adds the pods' URLs to that of the Kubernetes service, which for a while still leads to the pod
+   * of a lost host. Returns any other URLs unchanged.
+   */
+  static String withPods(String url) {
+    var service = SERVICE.matcher(url);
+    if (!service.matches()) {
+      return url;
+    }
+    return PODS.stream()
+        .map(pod -> "tls://%s.holdfast-peers.%s.svc:4222".formatted(pod, service.group(1)))
+        .collect(Collectors.joining(",", url + ",", ""));
   }
 
   private String users() {

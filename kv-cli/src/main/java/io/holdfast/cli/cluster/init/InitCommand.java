@@ -83,7 +83,7 @@ public final class InitCommand implements Callable<Integer> {
               kubectl + " create secret generic holdfast --from-file=" + path("server"),
               kubectl + " apply -k deploy/kubernetes");
     }
-    files.addLogins(url);
+    files.addLogins(ClusterFiles.withPods(url));
     files.write();
     print(files, url, start);
     return ExitCode.DONE;
@@ -132,6 +132,6 @@ public final class InitCommand implements Callable<Integer> {
     out.printf(
         "%nFor a Spring Boot service, %s has these properties:%n",
         path(application + ".properties"));
-    files.maskedProperties(url).lines().forEach(line -> out.println("  " + line));
+    files.maskedProperties(ClusterFiles.withPods(url)).lines().forEach(line -> out.println("  " + line));
   }
 }

@@ -14,6 +14,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.raft.link.LinkTls;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("extended")
 class DirectoryCommandsTest {
+  private static final String SERVICE = "tls://holdfast.shop.svc:4222";
+  private static final String PODS =
+      ",tls://holdfast-0.holdfast-peers.shop.svc:4222,tls://holdfast-1.holdfast-peers.shop.svc:4222"
+          + ",tls://holdfast-2.holdfast-peers.shop.svc:4222";
+
   @TempDir Path directory;
 
   @Test
@@ -215,6 +221,39 @@ class DirectoryCommandsTest {
             "server/holdfast-backup.password",
             "server/holdfast.conf"),
         changedSince(before));
+  }
+
+  @Test
+  void shouldListThePodsInTheLoginsButNotInTheJsonUrl() throws Exception {
+    var cluster = new GeneratedCluster(directory, "127.0.0.1");
+
+    String json = cluster.run(0, "cluster init --dir DIR --kubernetes shop --json");
+
+    assertTrue(json.contains("\"url\":\"" + SERVICE + "\""), json);
+    assertTrue(json.contains("\"kubectl -n shop apply -k deploy/kubernetes\"]"), json);
+    assertTrue(cluster.read("app.properties").contains("holdfast.url=" + SERVICE + PODS + "\n"));
+    assertTrue(cluster.read("admin.env").contains("HOLDFAST_URL=" + SERVICE + PODS + "\n"));
+    for (int pod = 0; pod < 3; pod++) {
+      var names = certificates("server/holdfast-" + pod + ".pem").get(0).getSubjectAlternativeNames();
+      String host = URI.create(PODS.split(",")[pod + 1]).getHost();
+      assertTrue(names.contains(List.of(2, host)), names::toString);
+    }
+  }
+
+  @Test
+  void shouldListThePodsForANewApplicationUnlessTheUrlWasEdited() throws Exception {
+    var cluster = new GeneratedCluster(directory, "127.0.0.1");
+    cluster.run(0, "cluster init --dir DIR --kubernetes shop");
+
+    cluster.run(0, "cluster add-app --dir DIR current");
+    cluster.write("admin.env", "export HOLDFAST_URL=" + SERVICE + "\n");
+    cluster.run(0, "cluster add-app --dir DIR earlier");
+    cluster.write("admin.env", "export HOLDFAST_URL=tls://balancer:4222\n");
+    cluster.run(0, "cluster add-app --dir DIR edited");
+
+    assertTrue(cluster.read("current.properties").contains("url=" + SERVICE + PODS + "\n"));
+    assertTrue(cluster.read("earlier.properties").contains("url=" + SERVICE + PODS + "\n"));
+    assertTrue(cluster.read("edited.properties").contains("url=tls://balancer:4222\n"));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.holdfast.spring.internal.config;
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.net.remote.RemoteOptions;
-import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.spring.internal.store.ClientSettings;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
@@ -45,7 +44,7 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
       RemoteOptions client = ClientSettings.of(properties).build();
       try (var view =
           ConfigView.connecting(
-              () -> RemoteStore.connect(client),
+              () -> ClientSettings.connect(client),
               imported.bucket,
               options ->
                   withLocalCopy(

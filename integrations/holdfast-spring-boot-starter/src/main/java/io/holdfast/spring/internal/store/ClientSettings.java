@@ -1,14 +1,27 @@
 package io.holdfast.spring.internal.store;
 
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.tls.ClientTls;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts properties to the options of a remote store. */
+/** Converts properties to the options of a remote store, and its errors back to properties. */
 public final class ClientSettings {
+  private static final String UNTRUSTED = "check the CA file";
+  private static final String CA =
+      "Set holdfast.tls.ca to the file with the certificate of the server's CA";
+  private static final String LOGIN =
+      "Set holdfast.user and holdfast.password, or holdfast.token, holdfast.nkey or"
+          + " holdfast.credentials";
+
   private ClientSettings() {}
 
   public static RemoteOptions.Builder of(HoldfastProperties properties) {
@@ -24,14 +37,53 @@ public final class ClientSettings {
     path(properties.credentials()).ifPresent(options::credentials);
     var tls = properties.tls();
     if (tls != null) {
-      options.tls(
-          new ClientTls(
-              path(tls.ca()).orElse(null),
-              path(tls.certificate()).orElse(null),
-              path(tls.key()).orElse(null),
-              false));
+      try {
+        options.tls(
+            new ClientTls(
+                path(tls.ca()).orElse(null),
+                path(tls.certificate()).orElse(null),
+                path(tls.key()).orElse(null),
+                false));
+      } catch (InvalidArgumentException e) {
+        String others =
+            tls.certificate() == null && tls.key() == null
+                ? ""
+                : ", holdfast.tls.certificate and holdfast.tls.key";
+        throw new InvalidArgumentException(e.getMessage() + "; check holdfast.tls.ca" + others, e);
+      }
     }
     return options;
+  }
+
+  /** Connects, and names the properties to check if the client or the server refuses the other. */
+  public static KeyValueStore connect(RemoteOptions options) throws InterruptedException {
+    KeyValueStore store;
+    try {
+      store = RemoteStore.connect(options);
+    } catch (UnauthorisedException e) {
+      throw says(e, "refused the credentials")
+          ? new UnauthorisedException(e.getMessage() + ". " + LOGIN, e)
+          : e;
+    } catch (UnavailableException e) {
+      throw says(e, UNTRUSTED) ? new UnavailableException(e.getMessage() + ". " + CA, e) : e;
+    }
+    if (!(store instanceof RemoteStore)) {
+      // The store connects in the background. Until then, each call fails with the reason.
+      var unused =
+          store
+              .bucketsAsync()
+              .whenComplete(
+                  (buckets, failure) -> {
+                    if (failure != null && says(failure, UNTRUSTED)) {
+                      Log.of(ClientSettings.class).warn("Cannot verify the server. {}", CA);
+                    }
+                  });
+    }
+    return store;
+  }
+
+  private static boolean says(Throwable failure, String text) {
+    return String.valueOf(failure.getMessage()).contains(text);
   }
 
   /** Treats an empty value, as from an unset placeholder, as absent. */

@@ -2,7 +2,6 @@ package io.holdfast.spring.internal.store;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.net.remote.RemoteStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -62,6 +61,6 @@ public class StoreConfiguration {
     if (!properties.failFast()) {
       options.connectInBackground();
     }
-    return RemoteStore.connect(options.build());
+    return ClientSettings.connect(options.build());
   }
 }

@@ -65,6 +65,8 @@ class SecondClusterTest {
 
     var command = Pattern.compile("holdfast server --node n1 --join (\\S+)").matcher(printed);
     assertTrue(command.find(), printed);
+    assertTrue(
+        printed.contains("lists all nodes, as on Kubernetes, it rejoins unchanged"), printed);
     nodes.put("n1", node("n1").join(command.group(1)).start());
     awaitHealthy("n1");
   }

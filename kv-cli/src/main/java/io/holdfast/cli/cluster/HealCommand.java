@@ -34,7 +34,10 @@ final class HealCommand extends JoinTokenCommand {
       err.println(Json.line(Map.of("command", command)));
     } else {
       err.println(
-          "Start the node on an empty directory. Add its other options, but not --new-cluster:");
+          "Start the node on an empty directory. If its usual command has --new-cluster and lists"
+              + " all nodes, as on Kubernetes, it rejoins unchanged.");
+      err.println(
+          "Otherwise use this command. Add the node's other options, but not --new-cluster:");
       err.println("  " + command);
     }
     err.flush();

@@ -52,7 +52,8 @@ final class ClusterProblems {
                 Kind.NODE_DOWN,
                 name,
                 "Node " + name + " is unreachable at " + node.address(),
-                "Restart or reconnect it, and check",
+                "Restart or reconnect it, after 'holdfast cluster heal %s' if it has lost its data, and check"
+                    .formatted(name),
                 check));
       } else if (leader != null && !node.ready()) {
         problems.add(

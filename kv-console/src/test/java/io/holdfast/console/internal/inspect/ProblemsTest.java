@@ -113,6 +113,9 @@ class ProblemsTest {
                 new NodeStatus("n2", 2, 0, "a:2", role, up, applied, "", "", ready))));
     assertEquals(
         expected, String.join(",", problems.list().stream().map(p -> p.kind().id()).toList()));
+    assertEquals(
+        expected.equals("node-down"),
+        problems.list().stream().anyMatch(p -> p.remedy().contains("'holdfast cluster heal n2'")));
   }
 
   @ParameterizedTest

@@ -54,8 +54,7 @@ public final class AddAppCommand extends DirectoryCommand {
         Map.of(
             name + ".env", account.environment(url, trusted),
             name + ".password", account.passwordFile(),
-            name + ".properties",
-                account.properties(url, trusted) + account.ownBucketProperties());
+            name + ".properties", account.properties(url, trusted) + account.ownBucketProperties());
     for (String file : logins.keySet()) {
       if (cluster.has(file)) {
         throw new AlreadyExistsException(

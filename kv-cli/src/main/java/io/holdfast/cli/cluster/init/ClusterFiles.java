@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /** Prepares a cluster's files in memory, and then writes them. Single-use. */
 final class ClusterFiles {
   private static final List<String> PODS = List.of("holdfast-0", "holdfast-1", "holdfast-2");
-  private static final Pattern SERVICE = Pattern.compile("tls://holdfast\\.([a-z0-9-]+)\\.svc:4222");
+  private static final Pattern SERVICE =
+      Pattern.compile("tls://holdfast\\.([a-z0-9-]+)\\.svc:4222");
 
   private final Path directory;
   private final String application;

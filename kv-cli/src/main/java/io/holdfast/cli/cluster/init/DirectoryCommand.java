@@ -26,6 +26,8 @@ abstract class DirectoryCommand implements Callable<Integer> {
   private static final Pattern WATCHES =
       Pattern.compile("(?m)^\\s*watch_files[\\s:=]+(true|yes|on)");
 
+  private static final String RUN = " && holdfast ";
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -61,7 +63,7 @@ abstract class DirectoryCommand implements Callable<Integer> {
       Report report = cluster.finishPending().orElse(null);
       if (report == null) {
         Change change = plan(cluster);
-        report = report(change);
+        report = report(cluster, change);
         cluster.write(change.files(), report);
       } else {
         PrintWriter err = spec.commandLine().getErr();
@@ -95,21 +97,33 @@ abstract class DirectoryCommand implements Callable<Integer> {
       return new Step(
           "Copy each node's changed files to its host, unless it runs here. " + reload + ".");
     }
-    String kubectl =
-        "kubectl -n "
-            + quoted(cluster.url().replaceFirst(".*holdfast\\.([a-z0-9-]+)\\.svc.*", "$1"));
+    String kubectl = kubectl(cluster);
     return new Step(
         "Update the Secret, whose files reach the pods within about two minutes. " + reload + ":",
         "%s create secret generic holdfast --from-file=%s --dry-run=client -o yaml | %s replace -f -"
             .formatted(kubectl, quoted(cluster.path("server")), kubectl));
   }
 
-  /** Returns a command line that runs {@code holdfast} with the login of {@code user}. */
-  static String as(ClusterDirectory cluster, String user, String arguments) {
-    return ". " + quoted(cluster.path(user + ".env")) + " && holdfast " + arguments;
+  private static String kubectl(ClusterDirectory cluster) throws IOException {
+    return "kubectl -n "
+        + quoted(cluster.url().replaceFirst(".*holdfast\\.([a-z0-9-]+)\\.svc.*", "$1"));
   }
 
-  private Report report(Change change) {
+  /**
+   * Adapts a command of {@link #as} to a machine on which the names of Kubernetes do not resolve.
+   */
+  static String forwarded(String kubectl, String command) {
+    return "# Outside Kubernetes, keep this running in another terminal: %s port-forward holdfast-0 4222%n%s"
+        .formatted(
+            kubectl, command.replace(RUN, " && HOLDFAST_URL=tls://localhost:4222 holdfast "));
+  }
+
+  /** Returns a command line that runs {@code holdfast} with the login of {@code user}. */
+  static String as(ClusterDirectory cluster, String user, String arguments) {
+    return ". " + quoted(cluster.path(user + ".env")) + RUN + arguments;
+  }
+
+  private Report report(ClusterDirectory cluster, Change change) throws IOException {
     var files = new TreeSet<>(change.files().keySet());
     files.removeIf(file -> "".equals(change.files().get(file)));
     var fields = new Fields();
@@ -126,7 +140,12 @@ abstract class DirectoryCommand implements Callable<Integer> {
     for (int i = 0; i < change.next().size(); i++) {
       Step step = change.next().get(i);
       text.append("%n%s. %s%n".formatted(i + 1, step.text()));
-      step.commands().forEach(command -> text.append("     %s%n".formatted(command)));
+      for (String command : step.commands()) {
+        boolean internal =
+            command.contains(RUN) && cluster.isKubernetes() && cluster.url().contains(".svc:");
+        String shown = internal ? forwarded(kubectl(cluster), command) : command;
+        shown.lines().forEach(line -> text.append("     %s%n".formatted(line)));
+      }
     }
     return new Report(request(), text.toString(), Json.line(fields) + System.lineSeparator());
   }

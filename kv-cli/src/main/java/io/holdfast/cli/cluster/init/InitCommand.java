@@ -81,7 +81,8 @@ public final class InitCommand implements Callable<Integer> {
       start =
           List.of(
               kubectl + " create secret generic holdfast --from-file=" + path("server"),
-              kubectl + " apply -k deploy/kubernetes");
+              // Scripts run the commands in the JSON, perhaps on fewer than three hosts.
+              kubectl + " apply -k deploy/kubernetes" + (json ? "" : "-ha"));
     }
     files.addLogins(ClusterFiles.withPods(url));
     files.write();
@@ -123,15 +124,28 @@ public final class InitCommand implements Callable<Integer> {
     out.println(
         namespace == null
             ? "Copy each node's directory to its host, and start it there:"
-            : "Start the cluster:");
+            : "Start the cluster. With fewer than three hosts, apply deploy/kubernetes instead:");
     start.forEach(command -> out.println("  " + command));
     out.printf(
-        "%nLog in as %s, or with admin.env as the administrator, and take a lock:%n  . %s%n"
-            + "  holdfast lock example -- echo held%n",
-        application, path(application + ".env"));
+        "%nLog in as %s, or with admin.env as the administrator, and take a lock:%n", application);
+    String login = ". " + path(application + ".env");
+    String lock = "holdfast lock example -- echo held";
+    String commands =
+        namespace == null
+            ? login + "\n" + lock
+            : DirectoryCommand.forwarded("kubectl -n " + namespace, login + " && " + lock);
+    commands.lines().forEach(line -> out.println("  " + line));
     out.printf(
         "%nFor a Spring Boot service, %s has these properties:%n",
         path(application + ".properties"));
-    files.maskedProperties(ClusterFiles.withPods(url)).lines().forEach(line -> out.println("  " + line));
+    files
+        .maskedProperties(ClusterFiles.withPods(url))
+        .lines()
+        .forEach(line -> out.println("  " + line));
+    if (namespace != null) {
+      out.println(
+          "In a pod, mount that file and ca.pem from a Secret, and set HOLDFAST_TLS_CA to the mounted"
+              + " ca.pem; see docs/operations/kubernetes.md#connecting-an-application.");
+    }
   }
 }

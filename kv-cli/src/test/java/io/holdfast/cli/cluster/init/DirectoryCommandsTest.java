@@ -234,8 +234,9 @@ class DirectoryCommandsTest {
     assertTrue(cluster.read("app.properties").contains("holdfast.url=" + SERVICE + PODS + "\n"));
     assertTrue(cluster.read("admin.env").contains("HOLDFAST_URL=" + SERVICE + PODS + "\n"));
     for (int pod = 0; pod < 3; pod++) {
-      var names = certificates("server/holdfast-" + pod + ".pem").get(0).getSubjectAlternativeNames();
-      String host = URI.create(PODS.split(",")[pod + 1]).getHost();
+      var names =
+          certificates("server/holdfast-" + pod + ".pem").get(0).getSubjectAlternativeNames();
+      String host = URI.create(PODS.split(",", -1)[pod + 1]).getHost();
       assertTrue(names.contains(List.of(2, host)), names::toString);
     }
   }
@@ -254,6 +255,20 @@ class DirectoryCommandsTest {
     assertTrue(cluster.read("current.properties").contains("url=" + SERVICE + PODS + "\n"));
     assertTrue(cluster.read("earlier.properties").contains("url=" + SERVICE + PODS + "\n"));
     assertTrue(cluster.read("edited.properties").contains("url=tls://balancer:4222\n"));
+  }
+
+  @Test
+  void shouldPrintCommandsThatWorkOutsideKubernetesAndKeepThoseInTheJson() throws Exception {
+    var cluster = new GeneratedCluster(directory, "127.0.0.1");
+
+    for (String command : List.of("init --kubernetes shop", "renew", "add-app billing")) {
+      String printed = cluster.run(0, "cluster " + command + " --dir DIR");
+
+      assertTrue(printed.contains("kubectl -n shop port-forward holdfast-0 4222\n"), printed);
+      assertTrue(printed.contains(".env && HOLDFAST_URL=tls://localhost:4222 holdfast "), printed);
+    }
+    String json = cluster.run(0, "cluster renew --dir DIR --json");
+    assertTrue(json.contains("admin.env && holdfast status\"]"), json);
   }
 
   @Test

@@ -1,4 +1,4 @@
-# Saves a backup every night and keeps the latest 14.
+# Saves a backup every night and keeps the latest 14. 'kubectl delete -k' deletes this claim, and with it the backups.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAu
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 import org.springframework.validation.Errors;
@@ -233,50 +235,37 @@ class SettingStatusTest {
     }
   }
 
-  @ConfigurationProperties("range")
-  record Range(int min, int max) implements Validator {
-    @Override
-    public boolean supports(Class<?> type) {
-      return type == Range.class;
-    }
+  @EnableConfigurationProperties(Jwt.class)
+  static class Keys {}
 
-    @Override
-    public void validate(Object target, Errors errors) {
-      if (min > max) {
-        errors.reject("empty");
-      }
+  @EnableConfigurationProperties(Jwt.class)
+  static class OwnConfigurer {
+    @Bean
+    static PropertySourcesPlaceholderConfigurer configurer() {
+      var values = new Properties();
+      values.put("backup.url", "http://backup");
+      var configurer = new PropertySourcesPlaceholderConfigurer();
+      configurer.setProperties(values);
+      return configurer;
     }
   }
 
-  @EnableConfigurationProperties({Jwt.class, Range.class})
-  static class Records {}
-
-  @ParameterizedTest
-  @CsvSource({"jwt.key, base64:aGVsbG8=", "jwt.url, ${known.to.a.configurer}"})
-  void shouldAcceptAValueThatOnlyTheContextCanResolve(String key, String value) throws Exception {
-    try (var context = start(Records.class)) {
-      writer.edit().put(key, value).put("done", "yes").commit();
+  @Test
+  void shouldAcceptAResourceThatOnlyTheContextCanLoad() throws Exception {
+    try (var context = start(Keys.class)) {
+      writer.edit().put("jwt.key", "base64:aGVsbG8=").put("done", "yes").commit();
 
       awaitValue(context, "done", "yes");
     }
   }
 
-  @Test
-  void shouldAcceptARejectedChangeOnceAnotherBucketMakesItValid() throws Exception {
-    var other = ConfigWriter.on(node.store().createBucket(BucketConfig.of("own")));
-    try (var context =
-        Applications.start(
-            Records.class,
-            Applications.url(node),
-            "spring.config.import=holdfast:shop,holdfast:own",
-            "holdfast.owner=a")) {
-      writer.edit().put("range.min", 20).commit();
-      awaitRejections();
+  @ParameterizedTest
+  @CsvSource({"${backup.url}", "${backup.url:}"})
+  void shouldAcceptAPlaceholderOfTheApplicationsConfigurer(String value) throws Exception {
+    try (var context = start(OwnConfigurer.class)) {
+      writer.edit().put("jwt.url", value).put("done", "yes").commit();
 
-      other.edit().put("range.max", 50).commit();
-
-      awaitValue(context, "range.min", "20");
-      Eventually.until(LONG, "no rejection", () -> rejections().isEmpty());
+      awaitValue(context, "done", "yes");
     }
   }
 

@@ -35,9 +35,6 @@ final class CheckedImport {
   /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
   private boolean incomplete;
 
-  /** Whether the last change was rejected. A change in another bucket may make it valid. */
-  private boolean rejected;
-
   private Map<String, Object> applied = Map.of();
   private Map<String, Object> seen = Map.of();
 
@@ -115,15 +112,11 @@ final class CheckedImport {
     return check.problems(imported, values);
   }
 
-  boolean isRejected() {
-    return rejected;
-  }
-
   /** Applies the view's values, all or none, and publishes the change. */
   void update() {
     ConfigSnapshot snapshot = view.snapshot();
     Map<String, Object> values = BucketImport.valuesOf(snapshot);
-    if (values.equals(seen) && !rejected) {
+    if (values.equals(seen)) {
       return;
     }
     seen = values;
@@ -138,8 +131,7 @@ final class CheckedImport {
     if (suspect) {
       recheck(problems.isEmpty() ? values : applied, statics);
     }
-    rejected = !problems.isEmpty();
-    if (rejected) {
+    if (!problems.isEmpty()) {
       return;
     }
     changes.prepare(applied.keySet(), values.keySet());

@@ -139,9 +139,6 @@ public final class LiveConfig
   private void update(CheckedImport imported) {
     if (running && view(imported.bucket()).state() != ConfigView.State.LOADING) {
       imported.update();
-      if (!imported.isRejected()) {
-        checked.stream().filter(CheckedImport::isRejected).forEach(this::updateSoon);
-      }
     }
   }
 

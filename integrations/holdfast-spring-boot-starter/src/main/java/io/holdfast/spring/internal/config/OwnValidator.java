@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.config;
 
+import static org.springframework.context.support.PropertySourcesPlaceholderConfigurer.ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME;
+
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.BeanPropertyBindingResult;
@@ -33,7 +36,8 @@ final class OwnValidator {
   static boolean appliesTo(Target target, ConfigurableListableBeanFactory beans) {
     if (!Validator.class.isAssignableFrom(target.type())
         || target.fromFactory()
-        || !beans.containsSingleton(target.bean())) {
+        || !beans.containsSingleton(target.bean())
+        || hasValuesOutsideEnvironment(beans)) {
       return false;
     }
     var definition = beans.getBeanDefinition(target.bean());
@@ -41,6 +45,17 @@ final class OwnValidator {
         && (definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT
             || Stream.of(target.type().getDeclaredConstructors())
                 .allMatch(constructor -> constructor.getParameterCount() == 0));
+  }
+
+  /** The real bean also reads the application's own configurer, which a copy does not. */
+  private static boolean hasValuesOutsideEnvironment(ConfigurableListableBeanFactory beans) {
+    return beans
+        .getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
+        .values()
+        .stream()
+        .flatMap(configurer -> configurer.getAppliedPropertySources().stream())
+        .filter(source -> !source.getName().equals(ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME))
+        .anyMatch(source -> !(source.getSource() instanceof Map<?, ?> values && values.isEmpty()));
   }
 
   /** Returns whether no other code has visibly given the bean state that its copy lacks. */

@@ -145,23 +145,17 @@ final class SettingsCheck {
       }
       try {
         if (target.fromFactory) {
-          binder.bind(target.prefix, Bindable.of(target.type), handler(target, each -> {}));
+          binder.bind(target.prefix, Bindable.of(target.type), handler(target));
         } else {
           // A validator that refuses the values in use needs more than a scratch instance has.
           boolean validates =
               OwnValidator.appliesTo(target, context.getBeanFactory())
                   && isLikeItsCopy(target)
                   && OwnValidator.errors(target, freshInstance(target)).isEmpty();
-          var bound = new ArrayList<ConfigurationProperty>();
           Object scratch =
-              binder.bindOrCreate(
-                  target.prefix, Bindable.of(target.type), handler(target, bound::add));
+              binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
           List<String> errors = validates ? OwnValidator.errors(target, scratch) : List.of();
-          // The application's own configurer may resolve a placeholder that the environment lacks.
-          if (!errors.isEmpty()
-              && bound.stream()
-                  .map(each -> String.valueOf(resolver.resolvePlaceholders(each.getValue())))
-                  .noneMatch(value -> value.contains("${"))) {
+          if (!errors.isEmpty()) {
             problems.put(target, String.join("; ", errors));
           }
         }
@@ -209,19 +203,18 @@ final class SettingsCheck {
       return binder(
               ConfigurationPropertySources.get(environment),
               new PropertySourcesPlaceholdersResolver(environment))
-          .bindOrCreate(target.prefix, Bindable.of(target.type), tracking(onBound));
+          .bindOrCreate(
+              target.prefix,
+              Bindable.of(target.type),
+              new IgnoreTopLevelConverterNotFoundBindHandler(
+                  new BoundPropertiesTrackingBindHandler(onBound)));
     } catch (BindException hasDependencies) {
       return null;
     }
   }
 
-  private static BindHandler tracking(Consumer<ConfigurationProperty> onBound) {
-    return new IgnoreTopLevelConverterNotFoundBindHandler(
-        new BoundPropertiesTrackingBindHandler(onBound));
-  }
-
-  private BindHandler handler(Target target, Consumer<ConfigurationProperty> onBound) {
-    BindHandler plain = tracking(onBound);
+  private BindHandler handler(Target target) {
+    BindHandler plain = new IgnoreTopLevelConverterNotFoundBindHandler();
     Validator constraints =
         !target.fromFactory && AnnotatedElementUtils.hasAnnotation(target.type, Validated.class)
             ? validator.get()

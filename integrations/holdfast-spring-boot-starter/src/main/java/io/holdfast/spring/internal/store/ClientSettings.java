@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts properties to the options of a remote store, and its errors back to properties. */
 public final class ClientSettings {
   private static final String UNTRUSTED = "check the CA file";
-  private static final String CA =
-      "Set holdfast.tls.ca to the file with the certificate of the server's CA";
+  private static final String CA = "The property for the CA file is holdfast.tls.ca";
   private static final String LOGIN =
       "Set holdfast.user and holdfast.password, or holdfast.token, holdfast.nkey or"
           + " holdfast.credentials";
@@ -75,7 +74,10 @@ public final class ClientSettings {
               .whenComplete(
                   (buckets, failure) -> {
                     if (failure != null && says(failure, UNTRUSTED)) {
-                      Log.of(ClientSettings.class).warn("Cannot verify the server. {}", CA);
+                      Log.of(ClientSettings.class)
+                          .warn(
+                              "Cannot verify the server; check the CA file and the host name. {}",
+                              CA);
                     }
                   });
     }

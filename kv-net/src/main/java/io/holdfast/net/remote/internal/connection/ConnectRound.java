@@ -316,13 +316,12 @@ final class ConnectRound<C extends ServerConnection> {
     return !cancelled && !(attempts.isEmpty() && waiting.isEmpty() && resolving.isEmpty());
   }
 
-  /** Like {@link #isPending}, but expects nothing from a remembered address that stays silent. */
+  /** Like {@link #isPending}, but expects nothing more from a remembered address. */
   boolean expectsResult() {
     return isPending()
         && !(waiting.isEmpty()
             && resolving.isEmpty()
-            && attempts.keySet().stream()
-                .allMatch(each -> each.endpoint().remembered() && each.progress() == 0));
+            && attempts.keySet().stream().allMatch(each -> each.endpoint().remembered()));
   }
 
   /** Aborts the attempts in progress and starts no more. */

@@ -61,6 +61,9 @@ final class Failover<C extends ServerConnection>
   /** The refusals that have been logged since the last connection. */
   private final Set<String> reported = new HashSet<>();
 
+  /** A late lookup is followed once for each host and fault, because its answers may rotate. */
+  private final Set<String> followedHosts = new HashSet<>();
+
   private volatile @Nullable C current;
   private volatile boolean connected;
   private volatile String refusal = "";
@@ -300,8 +303,13 @@ final class Failover<C extends ServerConnection>
   @Override
   public void resolved() {
     C connection = current;
-    if (connection != null && connected && servers.isOutdated(connection.endpoint())) {
+    var followed = new HashSet<>(followedHosts);
+    if (connection != null
+        && connected
+        && servers.isOutdated(connection.endpoint())
+        && followed.add(connection.endpoint().url().host())) {
       lost(connection, "its name now leads to another address");
+      followedHosts.addAll(followed);
     }
   }
 
@@ -392,6 +400,7 @@ final class Failover<C extends ServerConnection>
   }
 
   private void leave(C connection, Reason reason) {
+    followedHosts.clear();
     if (!closed) {
       servers.failed(connection.endpoint());
       search.start(reason);

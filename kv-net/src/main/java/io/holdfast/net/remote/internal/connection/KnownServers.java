@@ -108,7 +108,9 @@ final class KnownServers {
   boolean canVerifyStore() {
     return identity != null
         && (!identity.id().isEmpty()
-            || (verifiesHostNames && (!identity.name().isEmpty() || store.isDurableStandalone())));
+            || (verifiesHostNames
+                && ((identity.hasPeers() && !identity.name().isEmpty())
+                    || store.isDurableStandalone())));
   }
 
   /** Warns once, until the client has connected through a lookup again. */

@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -91,7 +93,28 @@ class RememberedAddressTest {
   }
 
   @Test
-  void shouldChangeToAStandbyPromptlyIfTheAddressOfARemovedNameIsSilent() {
+  void shouldSettleIfASlowLookupRotatesItsAnswers() {
+    SimulatedClient client = connect("n1");
+    var lookups = new AtomicInteger();
+    servers.lookUp =
+        () -> {
+          var answer = new CompletableFuture<List<String>>();
+          String host = "n" + (1 + lookups.incrementAndGet() % 3);
+          scheduler.schedule(Duration.ofMillis(400), () -> answer.complete(List.of(host)));
+          return answer;
+        };
+
+    client.current().abort();
+    scheduler.advance(Duration.ofSeconds(30));
+
+    assertTrue(client.failover.isConnected());
+    assertEquals(2, lookups.get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 3"})
+  void shouldChangeToAStandbyPromptlyIfTheAddressOfARemovedNameHangs(boolean greets, int seconds) {
+    servers.greetsWhileHung = greets;
     servers.set("n2", State.DOWN);
     SimulatedClient client = connect(RemoteOptions.to("kv", "n2").build(), "n1");
     servers.clusters.put("n2", "standby");
@@ -100,7 +123,7 @@ class RememberedAddressTest {
 
     servers.set("n1", State.HUNG);
     client.current().abort();
-    scheduler.advance(Duration.ofSeconds(1));
+    scheduler.advance(Duration.ofSeconds(seconds));
 
     assertEquals("n2", client.current().host);
   }
@@ -110,6 +133,11 @@ class RememberedAddressTest {
     var known = new KnownServers(List.of(ServerUrl.of("tls://kv")), true);
     servers.identity = ServerIdentity.UNKNOWN;
     var link = servers.create(known.endpoint(ServerUrl.of("tls://kv"), "n1"));
+    known.learn(new Health(true, "", StoreId.NATS), link);
+    assertFalse(known.canVerifyStore());
+
+    // A leaf node reports its own name as that of a cluster.
+    servers.identity = new ServerIdentity(false, "edge", "", false);
     known.learn(new Health(true, "", StoreId.NATS), link);
     assertFalse(known.canVerifyStore());
 

@@ -61,6 +61,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** Answers the lookups of the name {@code kv}. */
   Supplier<CompletionStage<List<String>>> lookUp = CompletableFuture::new;
 
+  /** Whether a hung server still sends its greeting. */
+  boolean greetsWhileHung;
+
   ServerIdentity identity = ServerIdentity.UNKNOWN;
 
   int writes;
@@ -186,6 +189,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       onAdvertised = events::advertised;
       if (!stepTime.isZero()) {
         return work(1).thenCompose(greeted -> work(2)).thenCompose(loggedIn -> probe());
+      }
+      if (greetsWhileHung && state() == State.HUNG) {
+        replies++;
       }
       if (loginTime.isZero() || (state() != State.HEALTHY && state() != State.ISOLATED)) {
         return probe();

@@ -26,7 +26,9 @@ for (const [address, status] of [[READY, 200], [NOT_READY, 503], [FROZEN]]) {
 // The hook passes each host name to timeout, so this stand-in resolves it. The stand-in for sleep records the pauses.
 mkdirSync(`${scratch}/bin`);
 writeFileSync(`${scratch}/bin/timeout`, `#!/bin/bash
-  answer="$(sed -n "s/^\${!#} //p" "$NAMES")"
+  name="\${!#}"
+  [[ $name != *. ]] || name="\${name%%.*}.absolute"
+  answer="$(sed -n "s/^$name //p" "$NAMES")"
   [[ $answer = 127.* ]] || { echo "bash: \${!#}: \${answer:-${NO_NAME}}" >&2; exit 1; }
   PATH="\${PATH#*:}" exec timeout "\${@:1:$#-1}" "$answer"`, {mode: 0o755});
 writeFileSync(`${scratch}/bin/sleep`, `#!/bin/bash
@@ -35,7 +37,10 @@ writeFileSync(`${scratch}/bin/sleep`, `#!/bin/bash
 
 /** Sets what the other two pods and the service of the ready pods resolve to. The pod itself does not resolve. */
 function resolve(first, second, ready) {
-  writeFileSync(`${scratch}/draft`, `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\n${service} ${ready}\n`);
+  // A relative name that the cluster does not know goes to an outside server, which fails.
+  const relative = ready.startsWith(subnet) ? ready : NO_DNS;
+  writeFileSync(`${scratch}/draft`,
+    `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\n${service}.absolute ${ready}\n${service} ${relative}\n`);
   renameSync(`${scratch}/draft`, `${scratch}/names`);
 }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -247,6 +248,25 @@ class SettingStatusTest {
       var configurer = new PropertySourcesPlaceholderConfigurer();
       configurer.setProperties(values);
       return configurer;
+    }
+  }
+
+  static class UnusedConfigurer extends OwnConfigurer {
+    @Bean
+    static PropertySourcesPlaceholderConfigurer unused() {
+      return new PropertySourcesPlaceholderConfigurer() {
+        @Override
+        public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {}
+      };
+    }
+  }
+
+  @Test
+  void shouldAcceptAChangeBesideAConfigurerThatNeverRan() throws Exception {
+    try (var context = start(UnusedConfigurer.class)) {
+      writer.edit().put("jwt.url", "http://keys").commit();
+
+      awaitValue(context, "jwt.url", "http://keys");
     }
   }
 

@@ -49,13 +49,14 @@ final class OwnValidator {
 
   /** The real bean also reads the application's own configurer, which a copy does not. */
   private static boolean hasValuesOutsideEnvironment(ConfigurableListableBeanFactory beans) {
-    return beans
-        .getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
-        .values()
-        .stream()
-        .flatMap(configurer -> configurer.getAppliedPropertySources().stream())
-        .filter(source -> !source.getName().equals(ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME))
-        .anyMatch(source -> !(source.getSource() instanceof Map<?, ?> values && values.isEmpty()));
+    var configurers =
+        beans.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values();
+    // Spring Boot ignores them if there are several, and one of those may never have run.
+    return configurers.size() == 1
+        && configurers.iterator().next().getAppliedPropertySources().stream()
+            .filter(source -> !source.getName().equals(ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME))
+            .anyMatch(
+                source -> !(source.getSource() instanceof Map<?, ?> values && values.isEmpty()));
   }
 
   /** Returns whether no other code has visibly given the bean state that its copy lacks. */

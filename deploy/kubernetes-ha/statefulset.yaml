@@ -43,8 +43,8 @@ spec:
                     # All pods are being deleted, or the majority is already lost. A DNS outage gives another error.
                     none_stays() {
                       # The name is absolute, because the search list ends at an outside server, which may fail.
-                      domain=$(sed -n 's/^search \([^ ]*\).*/\1/p' /etc/resolv.conf)
-                      [[ $(readyz "holdfast-ready.$domain.") =~ "Name or service not known"|"No address associated" ]]
+                      domain=$(grep -om1 '[^ ]*[.]svc[.][^ ]*' /etc/resolv.conf | head -n 1)
+                      [[ $(readyz "holdfast-ready${domain:+.${domain%.}.}") =~ "Name or service not known"|"No address associated" ]]
                     }
                     until others_ready || none_stays; do sleep 1; done
                     # Lets pods that are deleted together all decide before the first one stops.

@@ -13,6 +13,7 @@ const [program, ...args] = parse(readFileSync(`${home}/deploy/kubernetes-ha/stat
 const service = parse(readFileSync(`${home}/deploy/kubernetes-ha/ready-service.yaml`, 'utf8')).metadata.name;
 const subnet = `127.${randomInt(1, 255)}.${randomInt(256)}`;
 const [READY, NOT_READY, FROZEN, STOPPED] = [1, 2, 3, 4].map(host => `${subnet}.${host}`);
+const DOMAIN = 'test.svc.cluster.local';
 // The messages of glibc.
 const [NO_NAME, NO_ADDRESS, NO_DNS] =
   ['Name or service not known', 'No address associated with hostname', 'Temporary failure in name resolution'];
@@ -23,14 +24,14 @@ for (const [address, status] of [[READY, 200], [NOT_READY, 503], [FROZEN]]) {
   after(() => server.closeAllConnections());
 }
 
-// The hook passes each host name to timeout, so this stand-in resolves it. The stand-in for sleep records the pauses.
+// The hook passes each host name to timeout, so this stand-in resolves it. That for grep replaces resolv.conf, and that for sleep records the pauses.
 mkdirSync(`${scratch}/bin`);
 writeFileSync(`${scratch}/bin/timeout`, `#!/bin/bash
-  name="\${!#}"
-  [[ $name != *. ]] || name="\${name%%.*}.absolute"
-  answer="$(sed -n "s/^$name //p" "$NAMES")"
+  answer="$(sed -n "s/^\${!#} //p" "$NAMES")"
   [[ $answer = 127.* ]] || { echo "bash: \${!#}: \${answer:-${NO_NAME}}" >&2; exit 1; }
   PATH="\${PATH#*:}" exec timeout "\${@:1:$#-1}" "$answer"`, {mode: 0o755});
+writeFileSync(`${scratch}/bin/grep`, `#!/bin/bash
+  PATH="\${PATH#*:}" exec grep "\${@:1:$#-1}" <<<"search $SEARCH"`, {mode: 0o755});
 writeFileSync(`${scratch}/bin/sleep`, `#!/bin/bash
   echo "sleep $1"
   PATH="\${PATH#*:}" exec sleep 0.1`, {mode: 0o755});
@@ -40,13 +41,13 @@ function resolve(first, second, ready) {
   // A relative name that the cluster does not know goes to an outside server, which fails.
   const relative = ready.startsWith(subnet) ? ready : NO_DNS;
   writeFileSync(`${scratch}/draft`,
-    `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\n${service}.absolute ${ready}\n${service} ${relative}\n`);
+    `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\n${service}.${DOMAIN}. ${ready}\n${service} ${relative}\n`);
   renameSync(`${scratch}/draft`, `${scratch}/names`);
 }
 
-function hook(...answers) {
+function hook(answers, search = `${DOMAIN} svc.cluster.local cluster.local`) {
   resolve(...answers);
-  return start(program, args, {POD: 'holdfast-2', NAMES: `${scratch}/names`, PATH: `${scratch}/bin:${process.env.PATH}`});
+  return start(program, args, {POD: 'holdfast-2', SEARCH: search, NAMES: `${scratch}/names`, PATH: `${scratch}/bin:${process.env.PATH}`});
 }
 
 const decision = child => until(() => 'the first pause', () => child.output.match(/sleep (\d)/)?.[1])
@@ -59,7 +60,7 @@ for (const [situation, ...answers] of [
   ['the majority is lost', NOT_READY, STOPPED, NO_ADDRESS],
 ]) {
   test(`lets the server stop if ${situation}`, async () => {
-    const child = hook(...answers);
+    const child = hook(answers);
     assert.equal(await decision(child), 'stops');
     await child.exits(0);
   });
@@ -74,10 +75,19 @@ for (const [situation, ...answers] of [
   ['DNS is down', NO_DNS, NO_DNS, NO_DNS],
 ]) {
   test(`waits while ${situation}`, async () => {
-    const child = hook(...answers);
+    const child = hook(answers);
     assert.equal(await decision(child), 'waits');
     resolve(READY, READY, READY);
     await child.prints(/sleep 2/);
+    await child.exits(0);
+  });
+}
+
+for (const search of [`${DOMAIN}. svc.cluster.local.`, `example.org ${DOMAIN}`, 'example.org']) {
+  test(`waits for a stopped pod with the search list ${search}`, async () => {
+    const child = hook([READY, STOPPED, READY], search);
+    assert.equal(await decision(child), 'waits');
+    resolve(READY, READY, READY);
     await child.exits(0);
   });
 }

@@ -62,7 +62,7 @@ class DocumentedCommandsTest {
   private static void checkHoldfast(CommandLine root, Shown shown) {
     var spec = root.getCommandSpec();
     var words = shown.words();
-    for (int i = 1; i < words.size() && !words.get(i).matches("--|<"); i++) {
+    for (int i = 1; i < words.size() && !words.get(i).matches("--|<|&&"); i++) {
       String word = words.get(i);
       if (word.startsWith("-")) {
         var option =

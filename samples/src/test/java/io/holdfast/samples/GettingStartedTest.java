@@ -41,7 +41,7 @@ class GettingStartedTest {
 
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       assertCollects(run(classes, node.url().orElseThrow()));
-      node.store().bucket("settings").put("limits.invoices", "5");
+      node.store().bucket("invoice-settings").put("limits.invoices", "5");
       String more = run(classes, node.url().orElseThrow());
       assertTrue(more.contains("invoice/5 collected"), more);
       assertFalse(more.contains("invoice/6 collected"), more);

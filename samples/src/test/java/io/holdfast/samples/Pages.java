@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 final class Pages {
   static final Path ROOT = Path.of("..");
 
+  private static final Path README = ROOT.resolve("README.md");
+  private static final Path README_SAMPLE =
+      ROOT.resolve("samples/src/main/java/io/holdfast/samples/ReadmeSample.java");
+
   private static final Pattern FENCE =
       Pattern.compile("^```(\\w+)\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
 
@@ -34,13 +38,20 @@ final class Pages {
       return first.startsWith(prefix) ? first.substring(prefix.length()) : "";
     }
 
-    /** The source that the paragraph before links to, if it does. */
+    /** The source that the paragraph before links to. The README's snippets need no link. */
     Optional<Path> source() {
       return SOURCE
           .matcher(before)
           .results()
           .map(link -> page.resolveSibling(link.group(1)))
-          .findFirst();
+          .findFirst()
+          .or(this::readmeSample);
+    }
+
+    private Optional<Path> readmeSample() {
+      return page.equals(README) && file().isEmpty()
+          ? Optional.of(README_SAMPLE)
+          : Optional.empty();
     }
 
     /** Without the line that carries the label. */

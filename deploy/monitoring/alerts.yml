@@ -14,6 +14,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Problems of kind {{ $labels.kind }}: {{ $value }}. Run 'holdfast status' for details and repairs."
+      # Nodes with the same job, namespace, kubernetes_namespace and cluster labels count as one cluster.
+      # If Prometheus also scrapes a cluster that still reports, the alert for the silent one ends after a day.
       - alert: HoldfastAbsent
         expr: >-
           (count by (job, namespace, kubernetes_namespace, cluster) (last_over_time(holdfast_problems[1d]))

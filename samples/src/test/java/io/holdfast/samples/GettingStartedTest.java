@@ -98,8 +98,9 @@ class GettingStartedTest {
       assertTrue(bom.contains("<artifactId>" + artifact + "</artifactId>"), artifact);
     }
     var choices = Pattern.compile("^\\|.*\\| `(kv-.*?)` \\|$", Pattern.MULTILINE);
-    var chosen =
-        choices.matcher(Files.readString(PAGE)).results().map(row -> row.group(1)).toList();
+    String setups = Files.readString(Pages.ROOT.resolve("docs/reference/setups.md"));
+    String modules = first(setups, "(?s)## Modules\n(.*?)\n## ");
+    var chosen = choices.matcher(modules).results().map(row -> row.group(1)).toList();
     assertTrue(chosen.size() >= 7, "not understood: " + chosen);
     for (String artifact : chosen) {
       assertTrue(bom.contains("<artifactId>" + artifact + "</artifactId>"), artifact);

@@ -116,7 +116,7 @@
 
   <build>
     <plugins>
-      <!-- The jars of another version would stay on the launcher's class path. -->
+      <!-- The jars of another version would stay on the launcher's class path, and its notices in the archive. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -140,6 +140,7 @@
                     <include>lib/netty-*.jar</include>
                     <include>lib/protobuf-*.jar</include>
                     <include>holdfast-*.tar.gz</include>
+                    <include>licenses/**</include>
                   </includes>
                   <excludes>
                     <exclude>**/*-${project.version}.*</exclude>
@@ -169,6 +170,55 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <!-- These texts are in bundled jars, so every archive gets them without a download. -->
+          <execution>
+            <id>licences</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.hdrhistogram</groupId>
+                  <artifactId>HdrHistogram</artifactId>
+                  <version>${hdrhistogram.version}</version>
+                  <includes>META-INF/LICENSE.txt</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.MergeFileMapper">
+                      <targetName>HdrHistogram.txt</targetName>
+                    </fileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-api</artifactId>
+                  <version>${slf4j.version}</version>
+                  <includes>META-INF/LICENSE.txt</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.MergeFileMapper">
+                      <targetName>slf4j.txt</targetName>
+                    </fileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <!-- This jar has its licence only as the header of its .proto files. -->
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protobuf.version}</version>
+                  <includes>google/protobuf/empty.proto</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.MergeFileMapper">
+                      <targetName>protobuf.txt</targetName>
+                    </fileMapper>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>
@@ -213,4 +263,61 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Completes the archive with the notices that are in no bundled jar. It downloads two artifacts, which enter no class path. -->
+    <profile>
+      <id>notices</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>notices</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <skip>${assembly.skipAssembly}</skip>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <overWriteReleases>true</overWriteReleases>
+                  <artifactItems>
+                    <!-- This jar has the notice of the whole Netty project. -->
+                    <artifactItem>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-codec-native-quic</artifactId>
+                      <version>${netty.version}</version>
+                      <classifier>linux-x86_64</classifier>
+                      <includes>META-INF/NOTICE.txt,META-INF/license/*</includes>
+                      <fileMappers>
+                        <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                          <pattern>^META-INF</pattern>
+                          <replacement>netty</replacement>
+                        </fileMapper>
+                      </fileMappers>
+                    </artifactItem>
+                    <!-- The licence of bcrypt is the header of its source. -->
+                    <artifactItem>
+                      <groupId>org.springframework.security</groupId>
+                      <artifactId>spring-security-crypto</artifactId>
+                      <version>${bcrypt.version}</version>
+                      <classifier>sources</classifier>
+                      <includes>**/BCrypt.java</includes>
+                      <fileMappers>
+                        <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.MergeFileMapper">
+                          <targetName>bcrypt.txt</targetName>
+                        </fileMapper>
+                      </fileMappers>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -3,6 +3,7 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class ConfigNetworkFaultTest {
     world.faults(FaultPlan.HARSH.withoutLosses());
     var settings = new SettingsWriter(world);
     var client = world.client("service");
-    int hours = Boolean.getBoolean("holdfast.soak") ? 7 * 24 : 26;
+    int hours = TestDepth.of(26, 7 * 24);
     List<Integer> heard = new ArrayList<>();
     try (var view =
         ConfigView.connecting(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -15,16 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests in seeded simulations of a faulty network that a view shows no partial transaction, never
- * goes back, and ends at the stored values. {@code -Dholdfast.schedules=N} sets the number of
- * seeds, and {@code -Dholdfast.seed=S} runs one.
+ * goes back, and ends at the stored values. {@code -Dholdfast.seeds=N} sets the number of seeds,
+ * and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("extended")
 class FollowingSimulationTest {
   // Reported for another library: components see a mix of old and new values.
   // https://github.com/spring-cloud/spring-cloud-config/issues/1562
 
-  private static final int SCHEDULES =
-      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 300);
+  private static final int SCHEDULES = Seeds.count(TestDepth.of(300, 15_000));
   private static final int WRITES = 12;
 
   @Test

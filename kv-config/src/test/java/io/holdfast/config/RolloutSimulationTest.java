@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -16,12 +17,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests in seeded simulations of a faulty network that only its audience sees a staged change,
- * always whole, and that all instances end at the promoted values. {@code -Dholdfast.schedules=N}
- * sets the number of seeds, and {@code -Dholdfast.seed=S} runs one.
+ * always whole, and that all instances end at the promoted values. {@code -Dholdfast.seeds=N} sets
+ * the number of seeds, and {@code -Dholdfast.seed=S} runs one.
  */
 class RolloutSimulationTest {
-  private static final int SCHEDULES =
-      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 3000 : 100);
+  private static final int SCHEDULES = Seeds.count(TestDepth.of(100, 3000));
   private static final int CHANGES = 6;
   private static final Map<String, String> CANARY = Map.of("ring", "canary");
 

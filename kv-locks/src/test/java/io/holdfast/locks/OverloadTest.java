@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -171,7 +172,7 @@ class OverloadTest {
   @ParameterizedTest
   @EnumSource
   void shouldCompleteAllCallsAndFreeTheLockAfterAnOverloadWithFaults(Recipe recipe) {
-    for (long seed : Seeds.range(Boolean.getBoolean("holdfast.soak") ? 100 : 2).toArray()) {
+    for (long seed : Seeds.range(Seeds.count(TestDepth.of(2, 100))).toArray()) {
       var faulty = SimulatedWorld.of(seed);
       var time = faulty.time();
       var choice = new SplittableRandom(seed);

@@ -5,6 +5,7 @@ import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G30")
 @Tag("extended")
 class ParkedWaitersTest {
-  private static final int SEEDS = Boolean.getBoolean("holdfast.soak") ? 1_000 : 5;
+  private static final int SEEDS = Seeds.count(TestDepth.of(5, 1_000));
 
   @ParameterizedTest
   @EnumSource

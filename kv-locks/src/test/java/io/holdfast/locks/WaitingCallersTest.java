@@ -14,6 +14,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,8 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G30")
 @Tag("extended")
 class WaitingCallersTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 2_000 : 50);
+  private static final int SEEDS = Seeds.count(TestDepth.of(50, 2_000));
   private static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Duration FIRST_REPLY = ofSeconds(3);
   private static final int ACQUIRE_WINDOW = 16;

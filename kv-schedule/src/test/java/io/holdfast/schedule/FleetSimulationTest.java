@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,13 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests jobs in seeded simulations. {@code -Dholdfast.schedules=N} sets the number of seeds, and
- * {@code -Dholdfast.seed=S} runs one.
+ * Tests jobs in seeded simulations. {@code -Dholdfast.seeds=N} sets the number of seeds, and {@code
+ * -Dholdfast.seed=S} runs one.
  */
 @Tag("G45")
 @Tag("extended")
 class FleetSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 200 : 10;
+  private static final int SCHEDULES = TestDepth.of(10, 200);
 
   /** A checker that needs more schedules than this to see a broken promise is too weak. */
   private static final int ENOUGH_SCHEDULES = 60;
@@ -43,7 +44,7 @@ class FleetSimulationTest {
 
   private static void check(Function<SimulatedWorld, FleetSimulation.Report> play)
       throws IOException {
-    int count = Integer.getInteger("holdfast.schedules", SCHEDULES);
+    int count = Seeds.count(SCHEDULES);
     var done = new LongAdder();
     var rerun = new LongAdder();
 

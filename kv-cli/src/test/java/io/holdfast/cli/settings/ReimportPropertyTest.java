@@ -9,6 +9,7 @@ import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +38,7 @@ import org.springframework.core.io.FileSystemResource;
 /** Imports a generated file, edits it, imports it again, and compares what Spring binds. */
 @Tag("extended")
 class ReimportPropertyTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 200 : 4);
+  private static final int SEEDS = Seeds.count(TestDepth.of(4, 200));
 
   /** Commands are slow, so each file has as many settings as one note can name. */
   private static final int GATES = 5;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the election and partition simulations with many seeds. {@code -Dholdfast.schedules=N} sets
+ * Runs the election and partition simulations with many seeds. {@code -Dholdfast.seeds=N} sets
  * their number, and {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G31")
@@ -24,7 +25,7 @@ class ElectionSimulationTest {
   // https://github.com/fabric8io/kubernetes-client/issues/2860
   // https://github.com/kubernetes-client/java/issues/3600
 
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 40;
+  private static final int SCHEDULES = TestDepth.of(40, 1_000);
 
   @Test
   void shouldKeepElectionsCorrectUnderRandomFaults() throws IOException {
@@ -46,7 +47,7 @@ class ElectionSimulationTest {
 
   private static void check(Function<SimulatedWorld, ElectionSimulation.Report> play, int schedules)
       throws IOException {
-    int count = Integer.getInteger("holdfast.schedules", schedules);
+    int count = Seeds.count(schedules);
 
     var totals =
         Seeds.range(count)

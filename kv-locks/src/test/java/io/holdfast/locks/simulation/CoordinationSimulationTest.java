@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("extended")
 class CoordinationSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 300 : 20;
+  private static final int SCHEDULES = Seeds.count(TestDepth.of(20, 300));
 
   /** A simulation that needs more schedules than this to see a defect is too weak. */
   private static final int ENOUGH_SCHEDULES = 100;

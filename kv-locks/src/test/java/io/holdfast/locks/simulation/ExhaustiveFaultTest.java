@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.simulation.FaultScenario.Fault;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,8 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G29")
 @Tag("G30")
 class ExhaustiveFaultTest {
-  private static final int ORDERS =
-      Integer.getInteger("holdfast.orders", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
+  private static final int ORDERS = Integer.getInteger("holdfast.orders", TestDepth.of(1, 3));
 
   /** A fault causes more requests, which can suffer another fault. */
   private static final int MORE_REQUESTS = 6;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests mutexes in seeded simulations. {@code -Dholdfast.schedules=N} sets the number of seeds, and
+ * Tests mutexes in seeded simulations. {@code -Dholdfast.seeds=N} sets the number of seeds, and
  * {@code -Dholdfast.seed=S} runs one.
  */
 @Tag("G27")
@@ -25,14 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("G30")
 @Tag("extended")
 class MutexSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 20_000 : 100;
-  private static final int PLAIN_SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 500 : 20;
+  private static final int SCHEDULES = TestDepth.of(100, 20_000);
+  private static final int PLAIN_SCHEDULES = TestDepth.of(20, 500);
 
   @ParameterizedTest
   @EnumSource
   void shouldKeepTheMutexCorrectUnderRandomFaults(Backend backend) throws IOException {
-    int schedules = backend.plain() ? PLAIN_SCHEDULES : SCHEDULES;
-    int count = Integer.getInteger("holdfast.schedules", schedules);
+    int count = Seeds.count(backend.plain() ? PLAIN_SCHEDULES : SCHEDULES);
 
     var totals =
         Seeds.range(count)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G30")
 @Tag("extended")
 class SharedSimulationTest {
-  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_500 : 30;
+  private static final int SCHEDULES = Seeds.count(TestDepth.of(30, 1_500));
 
   @ParameterizedTest
   @EnumSource

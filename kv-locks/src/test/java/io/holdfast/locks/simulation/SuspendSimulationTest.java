@@ -7,6 +7,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -30,8 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("G29")
 class SuspendSimulationTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 1);
+  private static final int SEEDS = Seeds.count(TestDepth.of(1, 20));
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration LONG = TTL.multipliedBy(20);
 

@@ -1,6 +1,7 @@
 package io.holdfast.net.fuzz;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class FuzzRunner {
   private static final Logger log = LoggerFactory.getLogger(FuzzRunner.class);
   private static final long CASES =
-      Long.getLong("holdfast.fuzz.cases", Boolean.getBoolean("holdfast.soak") ? 25_000 : 8_000);
+      Long.getLong("holdfast.fuzz.cases", TestDepth.of(8_000, 25_000));
   private static final long FROM = Long.getLong("holdfast.fuzz.from", Seeds.OFFSET + 1L);
   private static final Long ONLY = Long.getLong("holdfast.fuzz.seed");
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.raft.storage.SimulatedDisk.PowerCutException;
 import io.holdfast.raft.storage.VoteFile.Vote;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Random;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G18")
 @Tag("extended")
 class KillStepsTest {
-  private static final int POWER_SEEDS = Boolean.getBoolean("holdfast.soak") ? 10 : 3;
+  private static final int POWER_SEEDS = Seeds.count(TestDepth.of(3, 10));
 
   @TempDir Path root;
 

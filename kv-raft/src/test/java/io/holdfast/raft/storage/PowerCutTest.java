@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.raft.storage.SimulatedDisk.Defect;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G18")
 class PowerCutTest {
   private static final int SEEDS =
-      Integer.getInteger("holdfast.powercut.seeds", Boolean.getBoolean("holdfast.soak") ? 500 : 50);
+      Integer.getInteger("holdfast.powercut.seeds", Seeds.count(TestDepth.of(50, 500)));
 
   @TempDir Path root;
 

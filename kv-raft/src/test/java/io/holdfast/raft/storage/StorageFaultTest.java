@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.raft.storage.SimulatedDisk.Call;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StorageFaultTest {
   private static final int CALLS = 200;
   private static final int SEEDS =
-      Integer.getInteger("holdfast.fault.seeds", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
+      Integer.getInteger("holdfast.fault.seeds", Seeds.count(TestDepth.of(1, 3)));
 
   @TempDir Path root;
 

@@ -17,6 +17,7 @@ import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.holdfast.testkit.internal.ChildJvm;
+import io.holdfast.testkit.internal.TestDepth;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AgentIT {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:4280";
-  private static final int INCREMENTS = Boolean.getBoolean("holdfast.soak") ? 20 : 5;
+  private static final int INCREMENTS = TestDepth.of(5, 20);
   private static final String TOKEN = "\\d{19}\\.\\d{19}";
 
   @TempDir Path directory;

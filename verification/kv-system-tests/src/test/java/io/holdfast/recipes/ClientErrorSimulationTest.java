@@ -30,6 +30,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FailingScheduler;
 import io.holdfast.testkit.simulation.FailingScheduler.SimulatedError;
@@ -56,8 +57,7 @@ import org.junit.jupiter.api.Test;
 @Tag("G31")
 @Tag("extended")
 class ClientErrorSimulationTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 30 : 10);
+  private static final int SEEDS = Seeds.count(TestDepth.of(10, 30));
   private static final long FIRST_SEED = Long.getLong("holdfast.seed", Seeds.OFFSET);
   private static final Duration LONGEST_SHORTAGE = Duration.ofSeconds(15);
 

@@ -23,6 +23,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.support.FaultyLog;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -43,8 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("G29")
 class FailingLogSimulationTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 30 : 1);
+  private static final int SEEDS = Seeds.count(TestDepth.of(1, 30));
   private static final Duration WAIT = Duration.ofMinutes(5);
 
   private static final class UnprintableException extends RuntimeException {

@@ -13,6 +13,7 @@ import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.support.ServerProcess;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G2")
 @Tag("G9")
 class ServerCrashIT {
-  private static final int KILLS =
-      Integer.getInteger("holdfast.crash.kills", Boolean.getBoolean("holdfast.soak") ? 20 : 2);
+  private static final int KILLS = Integer.getInteger("holdfast.crash.kills", TestDepth.of(2, 20));
   private static final int CALLERS = 64;
 
   /** Varies with each round, so that the kill hits different points of the work. */

@@ -24,6 +24,7 @@ import io.holdfast.raft.write.BatchLimits;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -64,7 +65,7 @@ class WriteOrderTest {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   static LongStream seeds() {
-    int count = Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 1);
+    int count = Seeds.count(TestDepth.of(1, 20));
     return Seeds.range(count);
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.cli.settings.format;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.testkit.internal.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.springframework.core.io.FileSystemResource;
 /** Compares imports and exports of generated files with what Spring Boot reads from them. */
 @Tag("extended")
 class SpringDifferentialTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.seeds", 100);
+  private static final int SEEDS = Seeds.count(100);
   private static final String[] PIECES =
       ("NO|yes|Off|y|null|~|true|0|7|010|1_000|08:15|23:59|1.10|2.5|1e3|0x1F|0b1|.inf|2031-02-03|a"
               + "|b c|ä|ß|€|𝄞| |,|:|: | #|=|<<|-|!|&|*|'|\"|\\|\n|\r|\t|[|]|{|}|%|@|`|>|\u0085"

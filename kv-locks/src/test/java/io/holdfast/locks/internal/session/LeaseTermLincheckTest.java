@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.SteppingClock;
 import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.testkit.internal.TestDepth;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -59,7 +60,7 @@ public class LeaseTermLincheckTest {
         .actorsPerThread(3)
         .actorsBefore(1)
         .actorsAfter(1)
-        .iterations(Boolean.getBoolean("holdfast.soak") ? 10 : 3)
+        .iterations(TestDepth.of(3, 10))
         .invocationsPerIteration(300);
   }
 }

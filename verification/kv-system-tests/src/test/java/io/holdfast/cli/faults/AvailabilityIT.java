@@ -8,6 +8,7 @@ import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import java.nio.file.Path;
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 @Timeout(180)
 class AvailabilityIT {
-  private static final boolean SOAK = Boolean.getBoolean("holdfast.soak");
   private static final Duration BEYOND_THE_LEASE = Duration.ofSeconds(11);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -62,7 +62,7 @@ class AvailabilityIT {
     if (!only.isEmpty()) {
       return Arrays.stream(only.split(",")).map(Fault::valueOf);
     }
-    return SOAK
+    return TestDepth.isSoak()
         ? Stream.of(
             Fault.KILL_LEADER,
             Fault.PAUSE_LEADER,
@@ -77,7 +77,7 @@ class AvailabilityIT {
   @ParameterizedTest
   @MethodSource("faults")
   void shouldPreserveLeasesAndWatchesDuringEachFault(Fault fault) throws Exception {
-    try (var bystanders = Bystanders.start(cluster, SOAK ? 3 : 1, Duration.ofMillis(230))) {
+    try (var bystanders = Bystanders.start(cluster, TestDepth.of(1, 3), Duration.ofMillis(230))) {
       Fault.Injected injected = fault.inject(cluster, new Random(Seeds.first()));
       try {
         long start = System.nanoTime();

@@ -10,6 +10,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class DistantWriteOrderIT {
   private static final int MAX_PENDING = 16;
 
   private static final int ROUNDS =
-      Integer.getInteger("holdfast.distant.rounds", Boolean.getBoolean("holdfast.soak") ? 4 : 1);
+      Integer.getInteger("holdfast.distant.rounds", TestDepth.of(1, 4));
 
   @TempDir Path directory = Path.of("");
   private final ScheduledExecutorService arrivals = Executors.newSingleThreadScheduledExecutor();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G34")
 @Tag("extended")
 class FaultMixIT {
-  private static final boolean SOAK = Boolean.getBoolean("holdfast.soak");
   private static final List<Fault> SHORT =
       List.of(
           Fault.KILL_LEADER,
@@ -59,11 +59,11 @@ class FaultMixIT {
 
   @Test
   void shouldViolateNoGuaranteeUnderMixedFaults() throws Exception {
-    play(directory, SOAK ? List.of(Fault.values()) : SHORT, 0);
+    play(directory, TestDepth.isSoak() ? List.of(Fault.values()) : SHORT, 0);
   }
 
   static void play(Path directory, List<Fault> ofShortRun, int distanceMillis) throws Exception {
-    int seconds = Integer.getInteger("holdfast.faults.seconds", SOAK ? 120 : 20);
+    int seconds = Integer.getInteger("holdfast.faults.seconds", TestDepth.of(20, 120));
     boolean everyKind = Integer.getInteger("holdfast.faults.seconds") == null;
     long seed = Long.getLong("holdfast.faults.seed", Seeds.first());
     String only = System.getProperty("holdfast.faults.only", "");

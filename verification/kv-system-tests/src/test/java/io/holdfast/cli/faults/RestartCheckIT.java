@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(3600)
 class RestartCheckIT {
   private static final Duration LONG = Duration.ofSeconds(60);
-  private static final int ROUNDS =
-      Integer.getInteger("holdfast.rounds", Boolean.getBoolean("holdfast.soak") ? 60 : 6);
+  private static final int ROUNDS = Integer.getInteger("holdfast.rounds", TestDepth.of(6, 60));
   private static final String INCLUDE = "include limits.conf\n";
   private static final String VALID = "max_connections: 1000\n";
 

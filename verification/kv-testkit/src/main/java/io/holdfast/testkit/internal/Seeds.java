@@ -9,6 +9,12 @@ public final class Seeds {
 
   private Seeds() {}
 
+  /** Returns {@code -Dholdfast.seeds} or its synonym {@code -Dholdfast.schedules}, if set. */
+  public static int count(int byDefault) {
+    return Integer.getInteger(
+        "holdfast.seeds", Integer.getInteger("holdfast.schedules", byDefault));
+  }
+
   /** Returns {@code count} consecutive seeds, or only the one in {@code -Dholdfast.seed}. */
   public static LongStream range(int count) {
     Long single = Long.getLong("holdfast.seed");

@@ -7,7 +7,6 @@ import io.holdfast.cli.cluster.init.GeneratedCluster;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.internal.CertificateExpiry;
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
@@ -18,6 +17,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,8 +66,7 @@ class ClockAheadTest {
     var runs = new Semaphore(0);
     Job job = Job.every("billing", Duration.ofSeconds(1), run -> runs.release());
     try (var node = HoldfastNode.builder().memory().listen(0).http(0).start()) {
-      try (var early =
-          Jobs.on(node.store(), LocksOptions.on(new Ahead(threads, Duration.ofDays(7))))) {
+      try (var early = Jobs.on(node.store(), LocksOptions.on(ahead(threads, Duration.ofDays(7))))) {
         early.start(job);
         runs.acquire();
       }
@@ -99,8 +98,7 @@ class ClockAheadTest {
   private HoldfastNode afterAWrite(Duration lead) throws InterruptedException {
     Path data = directory.resolve("data");
     try (var store =
-        DurableStore.open(
-            DurableStoreOptions.at(data).scheduler(new Ahead(threads, lead)).build())) {
+        DurableStore.open(DurableStoreOptions.at(data).scheduler(ahead(threads, lead)).build())) {
       store.openOrCreateBucket(BucketConfig.of("B")).put("k", "v");
     }
     return HoldfastNode.builder().data(data).listen(0).start();
@@ -110,30 +108,12 @@ class ClockAheadTest {
     return CommandOutput.of(exitCode, command + " --url " + node.url().orElseThrow());
   }
 
-  private record Ahead(Scheduler threads, Duration lead) implements Scheduler, Clock {
-    @Override
-    public Clock clock() {
-      return this;
-    }
-
-    @Override
-    public long nanos() {
-      return System.nanoTime();
-    }
-
-    @Override
-    public Instant wallTime() {
-      return Instant.now().plus(lead);
-    }
-
-    @Override
-    public Scheduler.Cancellation schedule(Duration delay, Runnable task) {
-      return threads.schedule(delay, task);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      threads.execute(task);
-    }
+  private static Scheduler ahead(Scheduler threads, Duration lead) {
+    return new ForwardingScheduler(threads) {
+      @Override
+      public Instant wallTime() {
+        return super.wallTime().plus(lead);
+      }
+    };
   }
 }

@@ -9,9 +9,8 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.testkit.CallingThreads;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -39,22 +38,15 @@ public class ValueAgainstChangeTest {
   }
 
   /** Runs tasks on the calling thread, except for the periodic checks, which are due much later. */
-  private static final class AtOnce implements Scheduler {
-    private final Scheduler threads = new CallingThreads();
+  private static final class AtOnce extends ForwardingScheduler {
 
-    @Override
-    public Clock clock() {
-      return threads.clock();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      threads.execute(task);
+    AtOnce() {
+      super(new CallingThreads());
     }
 
     @Override
     public Cancellation schedule(Duration delay, Runnable task) {
-      if (delay.compareTo(ConfigOptions.on(threads).checkInterval()) < 0) {
+      if (delay.compareTo(ConfigOptions.on(this).checkInterval()) < 0) {
         task.run();
       }
       return () -> {};

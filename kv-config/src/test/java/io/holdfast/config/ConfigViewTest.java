@@ -12,8 +12,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WriteOptions;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -369,9 +368,13 @@ class ConfigViewTest {
   }
 
   /** The test's scheduler, which can be closed. Confined to the test's thread. */
-  private final class ClosedLater implements Scheduler {
+  private final class ClosedLater extends ForwardingScheduler {
     private boolean closed;
     private int refused;
+
+    ClosedLater() {
+      super(time);
+    }
 
     @Override
     public void execute(Runnable task) {
@@ -385,11 +388,6 @@ class ConfigViewTest {
     @Override
     public Cancellation schedule(Duration delay, Runnable task) {
       return time.schedule(delay, () -> execute(task));
-    }
-
-    @Override
-    public Clock clock() {
-      return time.clock();
     }
   }
 }

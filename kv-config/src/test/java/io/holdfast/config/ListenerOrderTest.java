@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,20 +18,14 @@ class ListenerOrderTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Calls listeners while the change is still being published, as a fast thread would. */
-  private record AtOnce(Scheduler timers) implements Scheduler {
-    @Override
-    public Clock clock() {
-      return timers.clock();
+  private static final class AtOnce extends ForwardingScheduler {
+    AtOnce(Scheduler timers) {
+      super(timers);
     }
 
     @Override
     public void execute(Runnable task) {
       task.run();
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return timers.schedule(delay, task);
     }
   }
 

@@ -11,12 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -209,7 +208,7 @@ class ClientErrorTest {
   }
 
   /** Fails on request, and keeps its pending timers. Periodic timers never fail. */
-  private static final class FaultyScheduler implements Scheduler, Clock {
+  private static final class FaultyScheduler extends ForwardingScheduler {
     private static final class SimulatedError extends VirtualMachineError {
       private static final long serialVersionUID = 1;
     }
@@ -220,6 +219,7 @@ class ClientErrorTest {
     private boolean clockFails;
 
     FaultyScheduler(Scheduler real) {
+      super(real);
       this.real = real;
     }
 
@@ -271,22 +271,12 @@ class ClientErrorTest {
     }
 
     @Override
-    public Clock clock() {
-      return this;
-    }
-
-    @Override
     public long nanos() {
       if (clockFails) {
         clockFails = false;
         throw new SimulatedError();
       }
       return real.clock().nanos();
-    }
-
-    @Override
-    public Instant wallTime() {
-      return real.clock().wallTime();
     }
   }
 }

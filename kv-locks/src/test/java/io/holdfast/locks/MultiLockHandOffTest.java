@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.testkit.CallingThreads;
 import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.Callable;
@@ -30,18 +29,11 @@ class MultiLockHandOffTest {
   private final Mutex mutex = locks.mutex("a");
 
   /** Runs no timer by itself, and keeps those with the delay of the warning. */
-  private static final class WarningTimers implements Scheduler {
-    private final CallingThreads threads = new CallingThreads();
+  private static final class WarningTimers extends ForwardingScheduler {
     final Queue<Runnable> pending = new ConcurrentLinkedQueue<>();
 
-    @Override
-    public Clock clock() {
-      return threads.clock();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      threads.execute(task);
+    WarningTimers() {
+      super(new CallingThreads());
     }
 
     @Override

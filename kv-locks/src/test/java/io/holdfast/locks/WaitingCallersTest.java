@@ -11,8 +11,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import java.time.Duration;
@@ -233,7 +232,7 @@ class WaitingCallersTest {
     }
 
     /** A lock client, and its scheduler, which tracks the pending timers. */
-    private final class Client implements Scheduler {
+    private final class Client extends ForwardingScheduler {
       final Set<Object> timers = new HashSet<>();
       final Locks locks;
       private final Link link = new Link(world.store, world.time);
@@ -242,6 +241,7 @@ class WaitingCallersTest {
       private boolean closed;
 
       Client() {
+        super(world.time);
         link.delay(roundTrip);
         locks = Locks.on(link.store(), LocksOptions.on(this).random(random.split()));
         world.get(world.get(locks.mutex("first").acquireAsync(FOREVER)).releaseAsync());
@@ -356,16 +356,6 @@ class WaitingCallersTest {
       void close() {
         closed = true;
         var unused = locks.closeAsync();
-      }
-
-      @Override
-      public Clock clock() {
-        return world.time.clock();
-      }
-
-      @Override
-      public void execute(Runnable task) {
-        world.time.execute(task);
       }
 
       @Override

@@ -1,11 +1,10 @@
 package io.holdfast.schedule;
 
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.internal.model.RunningWork;
 import io.holdfast.schedule.internal.runner.ThreadWork;
-import java.time.Duration;
+import io.holdfast.testkit.CallingThreads;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Instant;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -45,22 +44,16 @@ public class InterruptedWorkTest {
   private volatile Thread worker = Thread.currentThread();
 
   /** Keeps the task for the actor that is its thread. */
-  private static final class Later implements Scheduler {
+  private static final class Later extends ForwardingScheduler {
     private Runnable task = () -> {};
 
-    @Override
-    public Clock clock() {
-      return Clock.SYSTEM;
+    Later() {
+      super(new CallingThreads());
     }
 
     @Override
     public void execute(Runnable given) {
       task = given;
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable given) {
-      return () -> {};
     }
   }
 

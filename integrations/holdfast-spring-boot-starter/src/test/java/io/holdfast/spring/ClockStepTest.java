@@ -3,11 +3,10 @@ package io.holdfast.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -26,33 +25,22 @@ import org.springframework.transaction.annotation.Transactional;
 @Tag("extended")
 class ClockStepTest {
   /** Real time with a wall clock that steps an hour at a time. */
-  static final class SteppedTime implements Scheduler, Clock, AutoCloseable {
-    private final ThreadScheduler threads = ThreadScheduler.create("stepped");
+  static final class SteppedTime extends ForwardingScheduler implements AutoCloseable {
+    private final ThreadScheduler threads;
     private final AtomicInteger hours = new AtomicInteger();
 
-    @Override
-    public Clock clock() {
-      return this;
+    SteppedTime() {
+      this(ThreadScheduler.create("stepped"));
     }
 
-    @Override
-    public long nanos() {
-      return System.nanoTime();
+    private SteppedTime(ThreadScheduler threads) {
+      super(threads);
+      this.threads = threads;
     }
 
     @Override
     public Instant wallTime() {
-      return Instant.now().plus(Duration.ofHours(hours.get()));
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      threads.execute(task);
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return threads.schedule(delay, task);
+      return super.wallTime().plus(Duration.ofHours(hours.get()));
     }
 
     @Override

@@ -2,10 +2,9 @@ package io.holdfast.shedlock;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
@@ -83,10 +82,12 @@ final class Fleet {
   }
 
   /** The scheduler of a process. Tasks without a delay start at once. */
-  private record AtOnce(ClientScheduler life) implements Scheduler {
-    @Override
-    public Clock clock() {
-      return life.clock();
+  private static final class AtOnce extends ForwardingScheduler {
+    private final ClientScheduler life;
+
+    AtOnce(ClientScheduler life) {
+      super(life);
+      this.life = life;
     }
 
     @Override
@@ -96,11 +97,6 @@ final class Fleet {
       } else {
         life.execute(task);
       }
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return life.schedule(delay, task);
     }
   }
 }

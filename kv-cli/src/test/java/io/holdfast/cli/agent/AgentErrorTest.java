@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -109,21 +109,12 @@ class AgentErrorTest {
             running.agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));
   }
 
-  private final class FailingOnce implements Scheduler {
+  private final class FailingOnce extends ForwardingScheduler {
     private final Scheduler real;
 
     FailingOnce(Scheduler real) {
+      super(real);
       this.real = real;
-    }
-
-    @Override
-    public Clock clock() {
-      return real.clock();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      real.execute(task);
     }
 
     @Override

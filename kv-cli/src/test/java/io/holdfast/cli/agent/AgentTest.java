@@ -10,13 +10,12 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -54,32 +53,16 @@ class AgentTest {
   private final List<Call> calls = new ArrayList<>();
 
   /** Real time with a wall clock that can be stepped. */
-  private final class SteppedTime implements Scheduler, Clock {
+  private final class SteppedTime extends ForwardingScheduler {
     volatile Duration ahead = Duration.ZERO;
 
-    @Override
-    public Clock clock() {
-      return this;
-    }
-
-    @Override
-    public long nanos() {
-      return System.nanoTime();
+    SteppedTime() {
+      super(scheduler);
     }
 
     @Override
     public Instant wallTime() {
-      return Instant.now().plus(ahead);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      scheduler.execute(task);
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return scheduler.schedule(delay, task);
+      return super.wallTime().plus(ahead);
     }
   }
 

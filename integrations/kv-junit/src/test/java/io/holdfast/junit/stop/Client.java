@@ -3,12 +3,11 @@ package io.holdfast.junit.stop;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,15 +77,10 @@ final class Client implements AutoCloseable {
     threads.close();
   }
 
-  private final class Gated implements Scheduler {
-    @Override
-    public Clock clock() {
-      return threads.clock();
-    }
+  private final class Gated extends ForwardingScheduler {
 
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return threads.schedule(delay, task);
+    Gated() {
+      super(threads);
     }
 
     @Override

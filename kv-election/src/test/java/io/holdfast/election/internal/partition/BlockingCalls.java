@@ -1,7 +1,7 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,21 +21,12 @@ public final class BlockingCalls implements AutoCloseable {
 
   /** Returns a scheduler on which the tasks of a process may call {@link #sleep}. */
   public Scheduler on(Scheduler process) {
-    return new Scheduler() {
-      @Override
-      public Clock clock() {
-        return process.clock();
-      }
+    return new ForwardingScheduler(process) {
 
       @Override
       public void execute(Runnable task) {
         boolean isCall = task.getClass().getNestHost() == CallPool.class;
         process.execute(isCall ? () -> start(process, task) : task);
-      }
-
-      @Override
-      public Cancellation schedule(Duration delay, Runnable task) {
-        return process.schedule(delay, task);
       }
     };
   }

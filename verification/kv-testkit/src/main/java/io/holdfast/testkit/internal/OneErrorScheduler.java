@@ -1,21 +1,20 @@
 package io.holdfast.testkit.internal;
 
-import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * Throws an error from one chosen call of a scheduler or its clock, as a full heap can. Confined to
  * the test's thread.
  */
-public final class OneErrorScheduler implements Scheduler, Clock {
+public final class OneErrorScheduler extends ForwardingScheduler {
   private final Scheduler real;
   private int callsLeft = -1;
   private boolean inline = true;
 
   /** Tasks run on the calling thread until {@link #failAfter}, so that the setup may block. */
   public OneErrorScheduler(Scheduler real) {
+    super(real);
     this.real = real;
   }
 
@@ -70,18 +69,8 @@ public final class OneErrorScheduler implements Scheduler, Clock {
   }
 
   @Override
-  public Clock clock() {
-    return this;
-  }
-
-  @Override
   public long nanos() {
     mayFail();
     return real.clock().nanos();
-  }
-
-  @Override
-  public Instant wallTime() {
-    return real.clock().wallTime();
   }
 }

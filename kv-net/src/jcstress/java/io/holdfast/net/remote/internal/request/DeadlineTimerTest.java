@@ -3,8 +3,8 @@ package io.holdfast.net.remote.internal.request;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
+import io.holdfast.testkit.CallingThreads;
+import io.holdfast.testkit.internal.ForwardingScheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -48,15 +48,10 @@ public class DeadlineTimerTest {
     result.r1 = heard;
   }
 
-  private final class Timers implements Scheduler {
-    @Override
-    public Clock clock() {
-      return Clock.SYSTEM;
-    }
+  private final class Timers extends ForwardingScheduler {
 
-    @Override
-    public void execute(Runnable task) {
-      task.run();
+    Timers() {
+      super(new CallingThreads());
     }
 
     @Override

@@ -29,11 +29,10 @@ class CachedBucketTest {
   private final KeyValueStore store = InMemoryStore.open(time);
   private final Bucket bucket = get(store.createBucketAsync(BucketConfig.of("b")));
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  private final SlowAnswers reads =
-      new SlowAnswers(bucket, "getAsync", Duration.ofMillis(20), time);
+  private final SlowAnswers reads = SlowAnswers.toGets(bucket, Duration.ofMillis(20), time);
   private final CachedBucket cached =
       CachedBucket.of(
-          reads.bucket(), CacheOptions.on(time).longestAge(Duration.ofMinutes(1)).meters(meters));
+          reads, CacheOptions.on(time).longestAge(Duration.ofMinutes(1)).meters(meters));
 
   private <T> T get(CompletionStage<T> stage) {
     return VirtualTime.await(time, stage, Duration.ofMinutes(1));

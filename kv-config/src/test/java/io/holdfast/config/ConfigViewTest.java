@@ -46,8 +46,8 @@ class ConfigViewTest {
   /** The expiry leaves no marker, and watch events overtake each listing. */
   @Test
   void shouldRemoveAnExpiredKeyWhileOtherKeysKeepChanging() {
-    var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofMillis(50), world.time);
-    var view = world.ready(ConfigView.on(listings.bucket(), world.options()));
+    var listings = SlowAnswers.toListings(world.bucket, Duration.ofMillis(50), world.time);
+    var view = world.ready(ConfigView.on(listings, world.options()));
     var soonOver = WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2));
     world.get(world.bucket.putAsync("short", Bytes.utf8("x"), soonOver));
     world.settle();
@@ -63,8 +63,8 @@ class ConfigViewTest {
 
   @Test
   void shouldApplyWatchEventsWithoutReloadingTheBucket() {
-    var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofSeconds(1), world.time);
-    var view = world.ready(ConfigView.on(listings.bucket(), world.options()));
+    var listings = SlowAnswers.toListings(world.bucket, Duration.ofSeconds(1), world.time);
+    var view = world.ready(ConfigView.on(listings, world.options()));
     world.time.advance(Duration.ofSeconds(3));
     int before = listings.given();
 

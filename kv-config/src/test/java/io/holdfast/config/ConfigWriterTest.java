@@ -83,8 +83,8 @@ class ConfigWriterTest {
   @Test
   void shouldNotReadTheHistoryForASnapshotOrPreview() {
     long first = world.put("a", "1");
-    var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ZERO, world.time);
-    var present = ConfigWriter.on(listings.bucket());
+    var listings = SlowAnswers.toListings(world.bucket, Duration.ZERO, world.time);
+    var present = ConfigWriter.on(listings);
 
     assertEquals(first, world.get(present.snapshotAsync()).revision());
     assertEquals(1, world.get(present.edit().put("a", 2).previewAsync()).changes().size());

@@ -3,17 +3,23 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Listing;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Watch;
+import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** What the periodic check costs, and what it finds when the watch loses every event. */
@@ -26,27 +32,25 @@ class PeriodicCheckTest {
 
   private ConfigView open(String... keys) {
     var bucket =
-        (Bucket)
-            Proxy.newProxyInstance(
-                Bucket.class.getClassLoader(),
-                new Class<?>[] {Bucket.class},
-                (proxy, method, arguments) ->
-                    switch (method.getName()) {
-                      case "direct" -> proxy;
-                      case "watch" ->
-                          losesEvents
-                              ? target.watch((WatchOptions) arguments[0], entry -> {})
-                              : method.invoke(target, arguments);
-                      case "statusAsync" ->
-                          statusFailure.isPresent()
-                              ? CompletableFuture.failedFuture(statusFailure.get())
-                              : target.statusAsync();
-                      case "entriesAsync" -> {
-                        listings++;
-                        yield method.invoke(target, arguments);
-                      }
-                      default -> method.invoke(target, arguments);
-                    });
+        new ForwardingBucket(() -> target) {
+          @Override
+          public Watch watch(WatchOptions options, WatchListener listener) {
+            return super.watch(options, losesEvents ? entry -> {} : listener);
+          }
+
+          @Override
+          public CompletionStage<BucketStatus> statusAsync() {
+            return statusFailure.isPresent()
+                ? CompletableFuture.failedFuture(statusFailure.get())
+                : super.statusAsync();
+          }
+
+          @Override
+          public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+            listings++;
+            return super.entriesAsync(filters);
+          }
+        };
     return world.ready(
         ConfigView.on(bucket, keys.length == 0 ? world.options() : world.options().keys(keys)));
   }

@@ -7,12 +7,13 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.CompactedException;
+import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,25 +26,19 @@ class RestoredBucketTest {
   private final Bucket older =
       world.get(
           InMemoryStore.open(world.time).createBucketAsync(BucketConfig.of(ConfigWorld.BUCKET)));
-  private final SlowAnswers listings =
-      new SlowAnswers(replaceable(), "entriesAsync", TRAVEL, world.time);
+  private final SlowAnswers listings = SlowAnswers.toListings(replaceable(), TRAVEL, world.time);
 
   private Bucket there = world.bucket;
   private Runnable resync = () -> {};
 
   private Bucket replaceable() {
-    return (Bucket)
-        Proxy.newProxyInstance(
-            Bucket.class.getClassLoader(),
-            new Class<?>[] {Bucket.class},
-            (proxy, called, arguments) -> {
-              if (called.getName().equals("watch")) {
-                var options = (WatchOptions) arguments[0];
-                var listener = (WatchListener) arguments[1];
-                resync = () -> resync(options, listener);
-              }
-              return called.invoke(there, arguments);
-            });
+    return new ForwardingBucket(() -> there) {
+      @Override
+      public Watch watch(WatchOptions options, WatchListener listener) {
+        resync = () -> resync(options, listener);
+        return super.watch(options, listener);
+      }
+    };
   }
 
   private void resync(WatchOptions options, WatchListener listener) {
@@ -56,7 +51,7 @@ class RestoredBucketTest {
     world.put("a", "2");
     world.put("a", "lost");
     writeOlder("old");
-    return world.ready(ConfigView.on(listings.bucket(), world.options()));
+    return world.ready(ConfigView.on(listings, world.options()));
   }
 
   private void writeOlder(String value) {

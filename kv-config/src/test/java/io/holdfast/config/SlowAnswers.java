@@ -1,47 +1,44 @@
 package io.holdfast.config;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Consistency;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Listing;
 import io.holdfast.kv.time.Scheduler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A bucket that applies calls at once, but delays the replies of one method. */
-final class SlowAnswers {
+abstract class SlowAnswers extends ForwardingBucket {
   private final Scheduler time;
   private final Duration travel;
-  private final Bucket bucket;
   private int given;
 
-  /** Delays the replies of {@code method} by {@code travel}. */
-  SlowAnswers(Bucket of, String method, Duration travel, Scheduler time) {
+  private SlowAnswers(Bucket target, Duration travel, Scheduler time) {
+    super(target);
     this.time = time;
     this.travel = travel;
-    this.bucket =
-        (Bucket)
-            Proxy.newProxyInstance(
-                Bucket.class.getClassLoader(),
-                new Class<?>[] {Bucket.class},
-                (proxy, called, arguments) -> {
-                  if (called.getName().equals("direct")) {
-                    return proxy;
-                  }
-                  try {
-                    Object answer = called.invoke(of, arguments);
-                    return called.getName().equals(method)
-                        ? delayed((CompletionStage<?>) answer)
-                        : answer;
-                  } catch (InvocationTargetException e) {
-                    throw e.getTargetException();
-                  }
-                });
   }
 
-  /** The bucket. */
-  Bucket bucket() {
-    return bucket;
+  static SlowAnswers toListings(Bucket target, Duration travel, Scheduler time) {
+    return new SlowAnswers(target, travel, time) {
+      @Override
+      public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+        return delayed(super.entriesAsync(filters));
+      }
+    };
+  }
+
+  static SlowAnswers toGets(Bucket target, Duration travel, Scheduler time) {
+    return new SlowAnswers(target, travel, time) {
+      @Override
+      public CompletionStage<Optional<Entry>> getAsync(String key, Consistency consistency) {
+        return delayed(super.getAsync(key, consistency));
+      }
+    };
   }
 
   /** Returns the number of delayed replies. */
@@ -49,7 +46,7 @@ final class SlowAnswers {
     return given;
   }
 
-  private <T> CompletionStage<T> delayed(CompletionStage<T> answer) {
+  <T> CompletionStage<T> delayed(CompletionStage<T> answer) {
     given++;
     var later = new CompletableFuture<T>();
     answer.whenComplete(

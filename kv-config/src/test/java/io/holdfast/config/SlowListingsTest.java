@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,24 +18,17 @@ class SlowListingsTest {
 
   private final ConfigWorld world = new ConfigWorld();
   private final SlowAnswers listings =
-      new SlowAnswers(restless(world.bucket), "entriesAsync", SLOW, world.time);
+      SlowAnswers.toListings(restless(world.bucket), SLOW, world.time);
   private final ConfigView view =
-      world.ready(
-          ConfigView.on(listings.bucket(), world.options().checkInterval(Duration.ofDays(1))));
+      world.ready(ConfigView.on(listings, world.options().checkInterval(Duration.ofDays(1))));
 
   private static Bucket restless(Bucket bucket) {
-    return (Bucket)
-        Proxy.newProxyInstance(
-            Bucket.class.getClassLoader(),
-            new Class<?>[] {Bucket.class},
-            (proxy, called, arguments) ->
-                switch (called.getName()) {
-                  case "direct" -> proxy;
-                  case "watch" ->
-                      bucket.watch(
-                          (WatchOptions) arguments[0], restless((WatchListener) arguments[1]));
-                  default -> called.invoke(bucket, arguments);
-                });
+    return new ForwardingBucket(bucket) {
+      @Override
+      public Watch watch(WatchOptions options, WatchListener listener) {
+        return super.watch(options, restless(listener));
+      }
+    };
   }
 
   private static WatchListener restless(WatchListener listener) {

@@ -14,7 +14,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.locks.fencing.FencedBucket;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -171,15 +171,13 @@ class GuardedBucketTest {
   /** The same for the first {@code times} transactions. */
   private static Bucket before(Bucket bucket, int times, Supplier<CompletionStage<?>> event) {
     var begun = new AtomicInteger();
-    return (Bucket)
-        Proxy.newProxyInstance(
-            Bucket.class.getClassLoader(),
-            new Class<?>[] {Bucket.class},
-            (self, method, arguments) ->
-                method.getName().equals("commitAsync") && begun.getAndIncrement() < times
-                    ? event
-                        .get()
-                        .thenCompose(done -> bucket.commitAsync((Transaction) arguments[0]))
-                    : method.invoke(bucket, arguments));
+    return new ForwardingBucket(bucket) {
+      @Override
+      public CompletionStage<Transaction.Result> commitAsync(Transaction transaction) {
+        return begun.getAndIncrement() < times
+            ? event.get().thenCompose(done -> bucket.commitAsync(transaction))
+            : bucket.commitAsync(transaction);
+      }
+    };
   }
 }

@@ -13,14 +13,13 @@ import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.internal.protocol.HostLabel;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingStore;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -579,12 +578,14 @@ class MutexTest {
     var weak =
         new Capabilities(
             "nats://example", false, false, TtlPrecision.SECONDS, Capabilities.Durability.UNKNOWN);
+    // There is no target, because no request may be sent.
     var store =
-        (KeyValueStore)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {KeyValueStore.class},
-                (self, method, arguments) -> weak);
+        new ForwardingStore(null) {
+          @Override
+          public Capabilities capabilities() {
+            return weak;
+          }
+        };
 
     try (var locks = Locks.on(store)) {
       var refusal = assertThrows(InvalidArgumentException.class, () -> locks.semaphore("pool", 3));

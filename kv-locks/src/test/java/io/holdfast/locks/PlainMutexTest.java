@@ -10,24 +10,29 @@ import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.Capabilities.TtlPrecision;
+import io.holdfast.kv.CompactedException;
+import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.testkit.internal.ForwardingStore;
 import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -35,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -138,17 +144,30 @@ class PlainMutexTest {
   /** A listing on NATS reads every marker of the last TTL, so it would slow down a busy lock. */
   @Test
   void shouldHandOverABusyLockWithoutListingOrRereading() {
-    var calls = new ArrayList<String>();
+    var listings = new AtomicInteger();
+    var gets = new AtomicInteger();
+
     var turns =
         takeTurns(
-            (method, arguments) -> {
-              calls.add(method);
-              return null;
-            });
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+                    listings.incrementAndGet();
+                    return super.entriesAsync(filters);
+                  }
 
-    assertEquals(0, Collections.frequency(calls, "entriesAsync"));
+                  @Override
+                  public CompletionStage<Optional<Entry>> getAsync(
+                      String key, Consistency consistency) {
+                    gets.incrementAndGet();
+                    return super.getAsync(key, consistency);
+                  }
+                });
+
+    assertEquals(0, listings.get());
     // Only conflicts and the first grants need a read.
-    int reads = Collections.frequency(calls, "getAsync");
+    int reads = gets.get();
     assertTrue(reads < turns.size() / 2, reads + " reads for " + turns.size() + " grants");
     assertEquals(turns.stream().sorted().distinct().toList(), turns);
   }
@@ -157,27 +176,26 @@ class PlainMutexTest {
   void shouldDetectAGrantWhenItsWatchEventIsLost() {
     var turns =
         takeTurns(
-            (method, arguments) -> {
-              if (method.equals("watch")) {
-                arguments[1] = withoutGrants((WatchListener) arguments[1]);
-              }
-              return null;
-            });
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public Watch watch(WatchOptions options, WatchListener listener) {
+                    return super.watch(options, withoutGrants(listener));
+                  }
+                });
 
     assertEquals(turns.stream().sorted().distinct().toList(), turns);
   }
 
   private static WatchListener withoutGrants(WatchListener listener) {
-    return intercepted(
-        WatchListener.class,
-        listener,
-        (method, arguments) ->
-            method.equals("onEntry")
-                    && arguments[0] instanceof Entry entry
-                    && entry.key().equals("lock.a")
-                    && !entry.isMarker()
-                ? "dropped"
-                : null);
+    return new ForwardingListener(listener) {
+      @Override
+      public void onEntry(Entry entry) {
+        if (!entry.key().equals("lock.a") || entry.isMarker()) {
+          super.onEntry(entry);
+        }
+      }
+    };
   }
 
   /** Until the client queues, each create loses to a holder who has left before it is read. */
@@ -185,28 +203,37 @@ class PlainMutexTest {
   void shouldQueueWhenCreateConflictsButReadsShowNoHolder() {
     var conflict = new AlreadyExistsException("key 'lock.a' exists");
     var queued = new AtomicBoolean();
-    Interceptor contention =
-        (method, arguments) -> {
-          if (!method.equals("createAsync") || queued.get()) {
-            return null;
-          }
-          queued.set(!arguments[0].equals("lock.a"));
-          return queued.get() ? null : CompletableFuture.failedFuture(conflict);
-        };
-    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), contention);
+    var store =
+        plainStore(
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public CompletionStage<Long> createAsync(
+                      String key, Bytes value, WriteOptions options) {
+                    if (!key.equals("lock.a")) {
+                      queued.set(true);
+                    }
+                    return queued.get()
+                        ? super.createAsync(key, value, options)
+                        : CompletableFuture.failedFuture(conflict);
+                  }
+                });
 
     assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
   }
 
   @Test
   void shouldReportTheHolderWhenAListingOmitsTheLockKey() {
-    Interceptor omission =
-        (method, arguments) ->
-            method.equals("entriesAsync")
-                ? CompletableFuture.completedFuture(new Listing<Entry>(List.of(), 0))
-                : null;
-    var locks =
-        locksOn(intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), omission));
+    var store =
+        plainStore(
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+                    return CompletableFuture.completedFuture(new Listing<>(List.of(), 0));
+                  }
+                });
+    var locks = locksOn(store);
     var held = get(locks.mutex("a").acquireAsync(TTL));
 
     assertEquals(held.token(), get(locks.statusAsync("a")).holder().orElseThrow().token());
@@ -216,42 +243,49 @@ class PlainMutexTest {
   @Test
   void shouldReturnEmptyFromTryAcquireWhenCreatingTheLockKeyConflicts() {
     var store =
-        intercepted(
-            KeyValueStore.class,
-            bob.plainStore(TtlPrecision.NONE),
-            (method, arguments) ->
-                method.equals("createAsync")
-                    ? CompletableFuture.failedFuture(new AlreadyExistsException("exists"))
-                    : null);
+        plainStore(
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public CompletionStage<Long> createAsync(
+                      String key, Bytes value, WriteOptions options) {
+                    return CompletableFuture.failedFuture(new AlreadyExistsException("exists"));
+                  }
+                });
 
     assertEquals(Optional.empty(), get(locksOn(store).mutex("a").tryAcquireAsync()));
   }
 
   /** The waiter's watch still shows the entry of its first create, whose reply was lost. */
   @Test
-  @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns the future to the lock client
   void shouldNotReuseAFencingTokenFromADeletedBucket() {
     var server = world.server().store();
     var other = locksOn(atTheServer()).mutex("a");
     var first = get(other.acquireAsync(LONG));
     var reply = new CompletableFuture<Long>();
     var loseReply = new AtomicBoolean(true);
-    Interceptor network =
-        (method, arguments) -> {
-          if (method.equals("watch")) {
-            arguments[1] = ignoringTheEnd((WatchListener) arguments[1]);
-          } else if (method.equals("updateAsync") && loseReply.getAndSet(false)) {
-            var unused =
-                server
-                    .bucketAsync("locks")
-                    .thenCompose(
-                        bucket ->
-                            bucket.putAsync("lock.a", Bytes.EMPTY, (WriteOptions) arguments[3]));
-            return reply;
-          }
-          return null;
-        };
-    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), network);
+    var store =
+        plainStore(
+            bucket ->
+                new ForwardingBucket(bucket) {
+                  @Override
+                  public Watch watch(WatchOptions options, WatchListener listener) {
+                    return super.watch(options, ignoringTheEnd(listener));
+                  }
+
+                  @Override
+                  public CompletionStage<Long> updateAsync(
+                      String key, Bytes value, long revision, WriteOptions options) {
+                    if (!loseReply.getAndSet(false)) {
+                      return super.updateAsync(key, value, revision, options);
+                    }
+                    var unused =
+                        server
+                            .bucketAsync("locks")
+                            .thenCompose(locks -> locks.putAsync("lock.a", Bytes.EMPTY, options));
+                    return reply;
+                  }
+                });
     var waiting = locksOn(store).mutex("a").acquireAsync(LONG);
     world.time().advance(Duration.ofMillis(200));
     get(first.releaseAsync());
@@ -268,20 +302,21 @@ class PlainMutexTest {
 
   /** A watch on NATS learns of a deleted bucket only when its heartbeats stop. */
   private static WatchListener ignoringTheEnd(WatchListener listener) {
-    return intercepted(
-        WatchListener.class,
-        listener,
-        (method, arguments) ->
-            method.equals("onClosed") || method.equals("onResync") ? "dropped" : null);
+    return new ForwardingListener(listener) {
+      @Override
+      public void onResync(CompactedException reason) {}
+
+      @Override
+      public void onClosed(HoldfastException reason) {}
+    };
   }
 
   /** Lets four clients take a lock 50 times each, and returns the tokens in order of grant. */
-  private List<FencingToken> takeTurns(Interceptor interceptor) {
+  private List<FencingToken> takeTurns(UnaryOperator<Bucket> wrapper) {
     var tokens = new ArrayList<FencingToken>();
     var turns = new ArrayList<CompletionStage<ReleaseOutcome>>();
     for (int client = 0; client < 4; client++) {
-      var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), interceptor);
-      var mutex = locksOn(store).mutex("a");
+      var mutex = locksOn(plainStore(wrapper)).mutex("a");
       for (int i = 0; i < 50; i++) {
         turns.add(
             mutex
@@ -297,30 +332,41 @@ class PlainMutexTest {
     return tokens;
   }
 
-  private interface Interceptor {
-    /** Returns the result of a call, or null to let the call through. */
-    Object before(String method, Object[] arguments);
+  private KeyValueStore plainStore(UnaryOperator<Bucket> wrapper) {
+    return new ForwardingStore(bob.plainStore(TtlPrecision.NONE), wrapper);
   }
 
-  /** Intercepts the calls of an object and of the buckets that it returns. */
-  private static <T> T intercepted(Class<T> type, T target, Interceptor interceptor) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          Object replacement = interceptor.before(method.getName(), arguments);
-          if (replacement != null) {
-            return replacement;
-          }
-          UnaryOperator<Object> wrap =
-              value ->
-                  value instanceof Bucket bucket
-                      ? intercepted(Bucket.class, bucket, interceptor)
-                      : value;
-          Object result = method.invoke(target, arguments);
-          return result instanceof CompletionStage<?> stage
-              ? stage.thenApply(wrap)
-              : wrap.apply(result);
-        };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  private static class ForwardingListener implements WatchListener {
+    private final WatchListener target;
+
+    ForwardingListener(WatchListener target) {
+      this.target = target;
+    }
+
+    @Override
+    public void onEntry(Entry entry) {
+      target.onEntry(entry);
+    }
+
+    @Override
+    public void onSynced(long revision) {
+      target.onSynced(revision);
+    }
+
+    @Override
+    public void onCaughtUp(long revision) {
+      target.onCaughtUp(revision);
+    }
+
+    @Override
+    public void onResync(CompactedException reason) {
+      target.onResync(reason);
+    }
+
+    @Override
+    public void onClosed(HoldfastException reason) {
+      target.onClosed(reason);
+    }
   }
 
   private <T> T get(CompletionStage<T> stage) {
@@ -350,14 +396,11 @@ class PlainMutexTest {
   /** Without latency. */
   private KeyValueStore atTheServer() {
     var capabilities = bob.plainStore(TtlPrecision.NONE).capabilities();
-    var store = world.server().store();
-    return (KeyValueStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {KeyValueStore.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("capabilities")
-                    ? capabilities
-                    : method.invoke(store, arguments));
+    return new ForwardingStore(world.server().store()) {
+      @Override
+      public Capabilities capabilities() {
+        return capabilities;
+      }
+    };
   }
 }

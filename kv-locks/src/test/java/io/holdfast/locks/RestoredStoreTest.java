@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.testkit.internal.ForwardingStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks while their store is restored from an older copy. */
@@ -30,7 +27,7 @@ class RestoredStoreTest {
     List<String> holders = new ArrayList<>();
     var observer =
         Locks.on(
-            proxy(KeyValueStore.class, world.store),
+            new ForwardingStore(world.store, this::restorable),
             LocksOptions.on(world.time.client("observer")));
     observer.observe("a", holder -> holders.add(holder.owner()));
     world.settle();
@@ -47,39 +44,17 @@ class RestoredStoreTest {
     assertEquals(List.of("alice", "bob", "alice"), holders);
   }
 
-  /**
-   * Wraps the store so that, after the restore, a bucket's watches receive only the first entry.
-   */
-  private <T> T proxy(Class<T> type, T real) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (self, method, arguments) -> {
-              if (method.getName().equals("watch")) {
-                return watch((Bucket) real, (WatchOptions) arguments[0], arguments[1]);
-              }
-              return wrapped(call(real, method, arguments));
-            }));
+  /** Wraps a bucket so that, after the restore, its watches receive only the first entry. */
+  private Bucket restorable(Bucket real) {
+    return new ForwardingBucket(real) {
+      @Override
+      public Watch watch(WatchOptions options, WatchListener listener) {
+        return startWatch(real, options, listener);
+      }
+    };
   }
 
-  private static Object call(Object real, Method method, Object[] arguments) throws Throwable {
-    try {
-      return method.invoke(real, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
-  }
-
-  private Object wrapped(Object result) {
-    if (result instanceof CompletionStage<?> stage) {
-      return stage.thenApply(this::wrapped);
-    }
-    return result instanceof Bucket real ? proxy(Bucket.class, real) : result;
-  }
-
-  private Watch watch(Bucket real, WatchOptions options, Object listener) {
-    var hears = (WatchListener) listener;
+  private Watch startWatch(Bucket real, WatchOptions options, WatchListener hears) {
     if (!options.filters().equals(List.of(LockKeys.of("a").lock()))) {
       return real.watch(options, hears);
     }

@@ -7,15 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.testkit.Eventually;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
 
@@ -29,24 +28,14 @@ class UnreachableStoreTest {
   /** Returns a store that opens buckets only {@code times} times. */
   private KeyValueStore opening(int times) {
     var opened = new AtomicInteger();
-    return (KeyValueStore)
-        Proxy.newProxyInstance(
-            KeyValueStore.class.getClassLoader(),
-            new Class<?>[] {KeyValueStore.class},
-            (self, method, arguments) -> {
-              if (method.isDefault()) {
-                return InvocationHandler.invokeDefault(self, method, arguments);
-              }
-              boolean asks = CompletionStage.class.isAssignableFrom(method.getReturnType());
-              if (asks && opened.getAndIncrement() >= times) {
-                return CompletableFuture.failedStage(new UnavailableException("no server"));
-              }
-              try {
-                return method.invoke(fleet.store, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
+    return new ForwardingStore(fleet.store) {
+      @Override
+      protected <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
+        return opened.getAndIncrement() >= times
+            ? CompletableFuture.failedStage(new UnavailableException("no server"))
+            : request.get();
+      }
+    };
   }
 
   @Test

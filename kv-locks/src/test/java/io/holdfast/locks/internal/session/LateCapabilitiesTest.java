@@ -6,12 +6,13 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.Capabilities.TtlPrecision;
-import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
-import java.lang.reflect.Proxy;
+import io.holdfast.testkit.internal.ForwardingStore;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class LateCapabilitiesTest {
@@ -22,18 +23,19 @@ class LateCapabilitiesTest {
     try (var scheduler = ThreadScheduler.create("test");
         var server = InMemoryStore.open()) {
       var store =
-          (KeyValueStore)
-              Proxy.newProxyInstance(
-                  getClass().getClassLoader(),
-                  new Class<?>[] {KeyValueStore.class},
-                  (proxy, method, arguments) -> {
-                    if (method.getName().equals("capabilities")) {
-                      return new Capabilities(
-                          "late", !connected, !connected, TtlPrecision.MILLIS, Durability.UNKNOWN);
-                    }
-                    connected = true;
-                    return method.invoke(server, arguments);
-                  });
+          new ForwardingStore(server) {
+            @Override
+            public Capabilities capabilities() {
+              return new Capabilities(
+                  "late", !connected, !connected, TtlPrecision.MILLIS, Durability.UNKNOWN);
+            }
+
+            @Override
+            protected <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
+              connected = true;
+              return request.get();
+            }
+          };
       var options = LocksOptions.on(scheduler);
 
       Bucket bucket = Waiting.on(LockBucket.open(store, options));

@@ -3,6 +3,7 @@ package io.holdfast.schedule;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.Ticks;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -64,7 +65,8 @@ final class FleetSimulation {
   }
 
   /** The result of a schedule. */
-  record Report(List<String> violations, int done, int rerun, List<String> trace) {}
+  record Report(List<String> violations, int done, int rerun, List<String> trace)
+      implements SeedRunner.Result {}
 
   /**
    * Runs the schedule with reruns for the jobs in {@code rerunning}. Only {@link #AGAIN} should

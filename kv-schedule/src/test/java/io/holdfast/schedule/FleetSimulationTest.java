@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,26 +43,13 @@ class FleetSimulationTest {
   private static void check(Function<SimulatedWorld, FleetSimulation.Report> play)
       throws IOException {
     int count = Seeds.count(SCHEDULES);
-    var done = new LongAdder();
-    var rerun = new LongAdder();
 
-    var failing =
-        Seeds.range(count)
-            .parallel()
-            .filter(
-                seed -> {
-                  var report = play.apply(SimulatedWorld.of(seed));
-                  done.add(report.done());
-                  rerun.add(report.rerun());
-                  return !report.violations().isEmpty();
-                })
-            .min();
+    var reports = new SeedRunner<>(FleetSimulationTest.class, "jobs", play).checkAll(count);
 
-    if (failing.isPresent()) {
-      fail(explain(play, failing.getAsLong()));
-    }
+    long done = reports.stream().mapToLong(FleetSimulation.Report::done).sum();
+    long rerun = reports.stream().mapToLong(FleetSimulation.Report::rerun).sum();
     assertTrue(
-        Seeds.isReplay() || (done.sum() > 20L * count && rerun.sum() > count / 10),
+        Seeds.isReplay() || (done > 20L * count && rerun > count / 10),
         done + " runs, " + rerun + " of them a second time, prove little");
   }
 
@@ -97,18 +82,5 @@ class FleetSimulationTest {
 
   private static FleetSimulation.Report replay(long seed) {
     return FleetSimulation.run(SimulatedWorld.recording(seed), AS_PROMISED);
-  }
-
-  private static String explain(Function<SimulatedWorld, FleetSimulation.Report> play, long seed)
-      throws IOException {
-    var report = play.apply(SimulatedWorld.recording(seed));
-    var file = Path.of("target", "simulation", "seed-" + seed + ".trace");
-    Files.createDirectories(file.getParent());
-    Files.write(file, report.trace());
-    return String.join("\n", report.violations())
-        + "\ntrace: "
-        + file.toAbsolutePath()
-        + "\nreplay: build/test FleetSimulationTest -Dholdfast.seed="
-        + seed;
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.election.simulation;
 
 import io.holdfast.election.Elections;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -39,7 +40,8 @@ final class ElectionSimulation {
   }
 
   /** The result of one schedule. */
-  record Report(List<String> violations, long terms, long losses, List<String> trace) {}
+  record Report(List<String> violations, long terms, long losses, List<String> trace)
+      implements SeedRunner.Result {}
 
   static Report run(SimulatedWorld world) {
     return new ElectionSimulation(world).run();

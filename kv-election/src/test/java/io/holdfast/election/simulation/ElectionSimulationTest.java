@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,18 +48,13 @@ class ElectionSimulationTest {
       throws IOException {
     int count = Seeds.count(schedules);
 
-    var totals =
-        Seeds.range(count)
-            .parallel()
-            .mapToObj(seed -> Totals.of(seed, play.apply(SimulatedWorld.of(seed))))
-            .reduce(Totals.NONE, Totals::plus);
+    var reports = new SeedRunner<>(ElectionSimulationTest.class, "election", play).checkAll(count);
 
-    if (totals.failingSeed() != Long.MAX_VALUE) {
-      fail(explain(play, totals.failingSeed()));
-    }
-    if (!Seeds.isReplay()) {
-      assertTrue(totals.terms() > 5L * count && totals.losses() > count / 2, totals::toString);
-    }
+    long terms = reports.stream().mapToLong(ElectionSimulation.Report::terms).sum();
+    long losses = reports.stream().mapToLong(ElectionSimulation.Report::losses).sum();
+    assertTrue(
+        Seeds.isReplay() || (terms > 5L * count && losses > count / 2),
+        terms + " terms and " + losses + " losses prove little");
   }
 
   @Test
@@ -87,33 +81,5 @@ class ElectionSimulationTest {
 
   private static ElectionSimulation.Report replay(long seed) {
     return ElectionSimulation.run(SimulatedWorld.recording(seed));
-  }
-
-  private static String explain(Function<SimulatedWorld, ElectionSimulation.Report> play, long seed)
-      throws IOException {
-    var report = play.apply(SimulatedWorld.recording(seed));
-    var file = Path.of("target", "simulation", "election-seed-" + seed + ".trace");
-    Files.createDirectories(file.getParent());
-    Files.write(file, report.trace());
-    return String.join("\n", report.violations())
-        + "\ntrace: "
-        + file.toAbsolutePath()
-        + "\nreplay: build/test ElectionSimulationTest -Dholdfast.seed="
-        + seed;
-  }
-
-  /** Sums over schedules: a run in which nothing happens proves nothing. */
-  private record Totals(long failingSeed, long terms, long losses) {
-    static final Totals NONE = new Totals(Long.MAX_VALUE, 0, 0);
-
-    static Totals of(long seed, ElectionSimulation.Report report) {
-      return new Totals(
-          report.violations().isEmpty() ? Long.MAX_VALUE : seed, report.terms(), report.losses());
-    }
-
-    Totals plus(Totals other) {
-      return new Totals(
-          Math.min(failingSeed, other.failingSeed), terms + other.terms, losses + other.losses);
-    }
   }
 }

@@ -2,18 +2,15 @@ package io.holdfast.locks.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -111,23 +108,13 @@ class CoordinationSimulationTest {
   @EnumSource
   void shouldKeepEachRecipeCorrectUnderRandomFaults(Recipe recipe) throws IOException {
     int count = Integer.getInteger("holdfast.coordination.schedules", SCHEDULES);
-    var turns = new LongAdder();
+    var runner =
+        new SeedRunner<>(
+            getClass(), recipe.toString(), world -> recipe.run(world, UnaryOperator.identity()));
 
-    var failing =
-        Seeds.range(count)
-            .parallel()
-            .filter(
-                seed -> {
-                  var report = recipe.run(SimulatedWorld.of(seed), UnaryOperator.identity());
-                  turns.add(report.turns());
-                  return !report.violations().isEmpty();
-                })
-            .min();
+    long turns = runner.checkAll(count).stream().mapToLong(Fleet.Report::turns).sum();
 
-    if (failing.isPresent()) {
-      fail(explain(recipe, failing.getAsLong()));
-    }
-    assertTrue(Seeds.isReplay() || turns.sum() > 10L * count, turns + " turns prove little");
+    assertTrue(Seeds.isReplay() || turns > 10L * count, turns + " turns prove little");
   }
 
   @ParameterizedTest
@@ -149,17 +136,5 @@ class CoordinationSimulationTest {
 
   private static Fleet.Report replay(Recipe recipe, long seed) {
     return recipe.run(SimulatedWorld.recording(seed), UnaryOperator.identity());
-  }
-
-  private static String explain(Recipe recipe, long seed) throws IOException {
-    var report = replay(recipe, seed);
-    var file = Path.of("target", "simulation", recipe + "-seed-" + seed + ".trace");
-    Files.createDirectories(file.getParent());
-    Files.write(file, report.trace());
-    return String.join("\n", report.violations())
-        + "\ntrace: "
-        + file.toAbsolutePath()
-        + "\nreplay: build/test CoordinationSimulationTest -Dholdfast.seed="
-        + seed;
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.kv.watch.BucketView;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -48,7 +49,8 @@ final class Fleet {
   }
 
   /** The result of one schedule. */
-  record Report(List<String> violations, long turns, List<String> trace) {}
+  record Report(List<String> violations, long turns, List<String> trace)
+      implements SeedRunner.Result {}
 
   /** Plays one schedule; {@code alteration} of each transaction plants a defect. */
   static Report run(

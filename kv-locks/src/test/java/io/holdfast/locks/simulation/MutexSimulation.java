@@ -2,6 +2,7 @@ package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.HoldState;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
@@ -67,7 +68,8 @@ final class MutexSimulation {
       long losses,
       long updates,
       long updatesLostUnfenced,
-      List<String> trace) {}
+      List<String> trace)
+      implements SeedRunner.Result {}
 
   private Report run() {
     world.trace().add("WORLD", scenario::toString);

@@ -2,14 +2,12 @@ package io.holdfast.locks.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,17 +32,16 @@ class MutexSimulationTest {
   void shouldKeepTheMutexCorrectUnderRandomFaults(Backend backend) throws IOException {
     int count = Seeds.count(backend.plain() ? PLAIN_SCHEDULES : SCHEDULES);
 
-    var totals =
-        Seeds.range(count)
-            .parallel()
-            .mapToObj(seed -> Totals.of(seed, run(SimulatedWorld.of(seed), backend)))
-            .reduce(Totals.NONE, Totals::plus);
+    var reports = runner(backend).checkAll(count);
 
-    if (totals.failingSeed() != Long.MAX_VALUE) {
-      fail(explain(totals.failingSeed(), backend));
-    }
+    // A run in which nothing happens proves nothing.
     if (!Seeds.isReplay()) {
-      totals.assertWorthwhile(count);
+      long grants = reports.stream().mapToLong(MutexSimulation.Report::grants).sum();
+      long losses = reports.stream().mapToLong(MutexSimulation.Report::losses).sum();
+      long unfenced = reports.stream().mapToLong(MutexSimulation.Report::updatesLostUnfenced).sum();
+      assertTrue(grants > 10L * count, grants + " grants prove little");
+      assertTrue(losses > count / 2, losses + " losses prove little");
+      assertTrue(unfenced > count / 100, unfenced + " updates lost without fencing prove little");
     }
   }
 
@@ -55,9 +52,7 @@ class MutexSimulationTest {
   @ParameterizedTest
   @ValueSource(longs = {11_485, 146_258})
   void shouldKeepTheMutexCorrectForSeedsThatOnceFailed(long seed) throws IOException {
-    if (!run(SimulatedWorld.of(seed), Backend.HOLDFAST).violations().isEmpty()) {
-      fail(explain(seed, Backend.HOLDFAST));
-    }
+    runner(Backend.HOLDFAST).check(seed);
   }
 
   @Test
@@ -70,9 +65,7 @@ class MutexSimulationTest {
   /** A waiter starts to watch an orphaned ticket just before it expires without a marker. */
   @Test
   void shouldTakeOverPromptlyWhenNatsSendsNoExpiryEvent() throws IOException {
-    if (!run(SimulatedWorld.of(1985), Backend.NATS_2_9).violations().isEmpty()) {
-      fail(explain(1985, Backend.NATS_2_9));
-    }
+    runner(Backend.NATS_2_9).check(1985);
   }
 
   private static String trace(long seed) {
@@ -83,46 +76,8 @@ class MutexSimulationTest {
     return MutexSimulation.run(world, Sabotage.NONE, backend);
   }
 
-  private static String explain(long seed, Backend backend) throws IOException {
-    var report = run(SimulatedWorld.recording(seed), backend);
-    var file = Path.of("target", "simulation", "mutex-" + backend + "-seed-" + seed + ".trace");
-    Files.createDirectories(file.getParent());
-    Files.write(file, report.trace());
-    return String.join("\n", report.violations())
-        + "\ntrace: "
-        + file.toAbsolutePath()
-        + "\nreplay: build/test MutexSimulationTest -Dholdfast.seed="
-        + seed;
-  }
-
-  /** Sums over schedules: a run in which nothing happens proves nothing. */
-  private record Totals(
-      long failingSeed, long grants, long losses, long updates, long updatesLostUnfenced) {
-    static final Totals NONE = new Totals(Long.MAX_VALUE, 0, 0, 0, 0);
-
-    static Totals of(long seed, MutexSimulation.Report report) {
-      return new Totals(
-          report.violations().isEmpty() ? Long.MAX_VALUE : seed,
-          report.grants(),
-          report.losses(),
-          report.updates(),
-          report.updatesLostUnfenced());
-    }
-
-    Totals plus(Totals other) {
-      return new Totals(
-          Math.min(failingSeed, other.failingSeed),
-          grants + other.grants,
-          losses + other.losses,
-          updates + other.updates,
-          updatesLostUnfenced + other.updatesLostUnfenced);
-    }
-
-    void assertWorthwhile(long schedules) {
-      var sums = schedules + " schedules: " + this;
-      assertTrue(grants > 10 * schedules, sums);
-      assertTrue(losses > schedules / 2, sums);
-      assertTrue(updatesLostUnfenced > schedules / 100, sums);
-    }
+  private static SeedRunner<MutexSimulation.Report> runner(Backend backend) {
+    return new SeedRunner<>(
+        MutexSimulationTest.class, "mutex-" + backend, world -> run(world, backend));
   }
 }

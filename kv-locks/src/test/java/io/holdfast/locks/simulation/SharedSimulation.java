@@ -2,6 +2,7 @@ package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,8 @@ final class SharedSimulation {
   }
 
   /** The result of one schedule. */
-  record Report(List<String> violations, long grants, List<String> trace) {}
+  record Report(List<String> violations, long grants, List<String> trace)
+      implements SeedRunner.Result {}
 
   static Report run(SimulatedWorld world, Discipline discipline, Sabotage sabotage) {
     return new SharedSimulation(world, discipline, sabotage).run();

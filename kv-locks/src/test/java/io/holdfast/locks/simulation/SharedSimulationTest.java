@@ -2,15 +2,12 @@ package io.holdfast.locks.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.testkit.internal.SeedRunner;
 import io.holdfast.testkit.internal.Seeds;
 import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,24 +25,15 @@ class SharedSimulationTest {
   @EnumSource
   void shouldKeepSharedLocksCorrectUnderRandomFaults(Discipline discipline) throws IOException {
     int count = Integer.getInteger("holdfast.shared.schedules", SCHEDULES);
-    var grants = new LongAdder();
+    var runner =
+        new SeedRunner<>(
+            getClass(),
+            discipline.toString(),
+            world -> SharedSimulation.run(world, discipline, Sabotage.NONE));
 
-    var failing =
-        Seeds.range(count)
-            .parallel()
-            .filter(
-                seed -> {
-                  var report =
-                      SharedSimulation.run(SimulatedWorld.of(seed), discipline, Sabotage.NONE);
-                  grants.add(report.grants());
-                  return !report.violations().isEmpty();
-                })
-            .min();
+    long grants = runner.checkAll(count).stream().mapToLong(SharedSimulation.Report::grants).sum();
 
-    if (failing.isPresent()) {
-      fail(explain(discipline, failing.getAsLong()));
-    }
-    assertTrue(Seeds.isReplay() || grants.sum() > 10L * count, grants + " grants prove little");
+    assertTrue(Seeds.isReplay() || grants > 10L * count, grants + " grants prove little");
   }
 
   @ParameterizedTest
@@ -59,17 +47,5 @@ class SharedSimulationTest {
 
   private static SharedSimulation.Report replay(Discipline discipline, long seed) {
     return SharedSimulation.run(SimulatedWorld.recording(seed), discipline, Sabotage.NONE);
-  }
-
-  private static String explain(Discipline discipline, long seed) throws IOException {
-    var report = replay(discipline, seed);
-    var file = Path.of("target", "simulation", discipline + "-seed-" + seed + ".trace");
-    Files.createDirectories(file.getParent());
-    Files.write(file, report.trace());
-    return String.join("\n", report.violations())
-        + "\ntrace: "
-        + file.toAbsolutePath()
-        + "\nreplay: build/test SharedSimulationTest -Dholdfast.seed="
-        + seed;
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.testkit.CallingThreads;
+import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -15,7 +16,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the reentrant {@code Lock} view, on a store that answers on the calling thread. */
@@ -43,14 +43,6 @@ class ThreadOwnedLockTest {
     var later = new FutureTask<>(task);
     new Thread(later, "another").start();
     return later.get(LONG.toSeconds(), TimeUnit.SECONDS);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long began = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - began < LONG.toNanos(), "not within " + LONG);
-      Thread.onSpinWait();
-    }
   }
 
   @Test
@@ -199,10 +191,10 @@ class ThreadOwnedLockTest {
             });
     var thread = new Thread(waiter, "waiter");
     thread.start();
-    await(() -> others.statusAsync("a").join().waiters().size() == 1);
+    Eventually.until(LONG, "a waiter", () -> others.statusAsync("a").join().waiters().size() == 1);
 
     thread.interrupt();
-    await(() -> !thread.isInterrupted());
+    Eventually.until(LONG, "the interrupt to be consumed", () -> !thread.isInterrupted());
     assertFalse(waiter.isDone());
     held.close();
 

@@ -109,16 +109,8 @@ class ReadinessTest {
       assertTrue(bucket.get("key").isPresent(), "reads go on");
 
       disk.full(false);
-      awaitReady(pages);
+      Eventually.until(BOUND, "readiness", () -> ready(pages).status() == 200);
       assertEquals(0, diskFull());
-    }
-  }
-
-  private static void awaitReady(MonitoringEndpoints pages) {
-    long deadline = System.nanoTime() + BOUND.toNanos();
-    while (ready(pages).status() != 200) {
-      assertTrue(System.nanoTime() < deadline, "not ready within " + BOUND + " of space");
-      Eventually.pass(Duration.ofMillis(20));
     }
   }
 

@@ -3,8 +3,10 @@ package io.holdfast.net.jetstream;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.testkit.Eventually;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueWatcher;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -41,10 +43,6 @@ public final class RecordingWatcher implements KeyValueWatcher {
 
   /** Waits until {@code condition} holds; there is no event to wait for where this is used. */
   public static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadline, "condition did not come to hold in time");
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
+    Eventually.until(Duration.ofSeconds(PATIENCE_SECONDS), "the condition", condition::call);
   }
 }

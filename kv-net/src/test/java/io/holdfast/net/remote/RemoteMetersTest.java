@@ -19,7 +19,6 @@ import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -112,12 +111,8 @@ class RemoteMetersTest {
     assertEquals(1, requests("change", "unavailable"), "refused by the breaker");
   }
 
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadline, "not within 30 s");
-      Eventually.pass(Duration.ofMillis(5));
-    }
+  private static void await(Eventually.Condition condition) throws Exception {
+    Eventually.until(Duration.ofSeconds(30), "the expected value", condition);
   }
 
   private long requests(String kind, String outcome) {

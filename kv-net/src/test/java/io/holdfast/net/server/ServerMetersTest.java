@@ -32,10 +32,11 @@ class ServerMetersTest {
   }
 
   @Test
-  void shouldCountClientsAndTheirTraffic() throws IOException {
+  void shouldCountClientsAndTheirTraffic() throws Exception {
     try (var served = ServerFixture.start(options -> options.meters(registry))) {
       talkAndLeave(served);
-      awaitNobody();
+      Eventually.until(
+          Duration.ofSeconds(20), "no connection", () -> gauge("holdfast.server.connections") <= 0);
       assertEquals(0, gauge("holdfast.server.subscriptions"));
     }
   }
@@ -95,14 +96,6 @@ class ServerMetersTest {
       }
 
       assertEquals(1, errors("slow"));
-    }
-  }
-
-  private void awaitNobody() {
-    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (gauge("holdfast.server.connections") > 0) {
-      assertTrue(System.nanoTime() < deadline, "a closed connection still counts after 20 s");
-      Eventually.pass(Duration.ofMillis(10));
     }
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -112,25 +110,7 @@ class LinkTlsTest {
 
   private static Message ask(NettyLink from, Endpoint to) throws Exception {
     var answer = new CompletableFuture<Message>();
-    from.send(
-        to,
-        HELLO,
-        new InvokeCallback() {
-          @Override
-          public void complete(Object result, Throwable error) {
-            if (error == null) {
-              answer.complete((Message) result);
-            } else {
-              answer.completeExceptionally(error);
-            }
-          }
-
-          @Override
-          public Executor executor() {
-            return Runnable::run;
-          }
-        },
-        LONG);
+    from.send(to, HELLO, new FutureCallback(answer, Runnable::run), LONG);
     return answer.get(LONG.toSeconds(), TimeUnit.SECONDS);
   }
 

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
@@ -40,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -514,25 +512,7 @@ class NettyLinkTest {
   private static CompletableFuture<Message> ask(
       NettyLink link, Endpoint to, Message request, Duration timeout) throws RemotingException {
     var answer = new CompletableFuture<Message>();
-    link.send(
-        to,
-        request,
-        new InvokeCallback() {
-          @Override
-          public void complete(Object result, Throwable error) {
-            if (error == null) {
-              answer.complete((Message) result);
-            } else {
-              answer.completeExceptionally(error);
-            }
-          }
-
-          @Override
-          public Executor executor() {
-            return null;
-          }
-        },
-        timeout);
+    link.send(to, request, new FutureCallback(answer, null), timeout);
     return answer;
   }
 

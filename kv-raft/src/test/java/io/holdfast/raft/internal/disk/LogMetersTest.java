@@ -53,7 +53,7 @@ class LogMetersTest {
   }
 
   @Test
-  void shouldCountDiskOperations() throws InterruptedException {
+  void shouldCountDiskOperations() throws Exception {
     var options =
         DurableStoreOptions.at(folder.resolve("data")).snapshotEvery(1 << 30, 20).meters(registry);
     try (var store = DurableStore.open(options.build())) {
@@ -84,7 +84,10 @@ class LogMetersTest {
       assertTrue(gauge("holdfast.log.size") >= 16 << 20);
       assertTrue(gauge("holdfast.disk.free") > 0);
       assertEquals(0, gauge("holdfast.disk.full"));
-      awaitSnapshot();
+      Eventually.until(
+          Duration.ofSeconds(30),
+          "a snapshot",
+          () -> registry.get("holdfast.snapshot.write").timer().count() > 0);
       assertTrue(registry.get("holdfast.snapshot.pause").timer().count() >= 1);
       assertTrue(registry.get("holdfast.snapshot.size").summary().totalAmount() > 0);
     }
@@ -114,14 +117,6 @@ class LogMetersTest {
 
     assertEquals(2, counter("holdfast.state.compared", "equal", "yes"));
     assertEquals(1, counter("holdfast.state.compared", "equal", "no"));
-  }
-
-  private void awaitSnapshot() {
-    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (registry.get("holdfast.snapshot.write").timer().count() == 0) {
-      assertTrue(System.nanoTime() < deadline, "no snapshot within 30 s, one was due");
-      Eventually.pass(Duration.ofMillis(10));
-    }
   }
 
   private double counter(String name, String tag, String value) {

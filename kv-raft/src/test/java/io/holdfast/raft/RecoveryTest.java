@@ -142,7 +142,8 @@ class RecoveryTest {
       assertMessage(backup().toString(), rejection(flipped));
     }
     assertMessage("after the end", rejection(Arrays.copyOf(whole, whole.length + 1)));
-    whole[11]++;
+    int lastByteOfVersion = Long.BYTES + Integer.BYTES - 1; // after the magic number
+    whole[lastByteOfVersion]++;
     assertMessage("newer release", rejection(whole));
     assertFalse(Files.exists(target()));
   }

@@ -23,7 +23,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ImportAndConsumerTest {
-  private static final StoredConsumer CONSUMER = new StoredConsumer(7, Bytes.utf8("{}"), 3, 0, 0);
+  private static final long CREATED = 7;
+  private static final StoredConsumer CONSUMER =
+      new StoredConsumer(CREATED, Bytes.utf8("{}"), /* newestOnlyUpTo= */ 3, 0, 0);
   private final StateFixture state =
       StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(Duration.ofSeconds(60)));
 
@@ -41,22 +43,22 @@ class ImportAndConsumerTest {
     return apply(new Command.SetConsumer(StateFixture.BUCKET, name, action, consumer));
   }
 
+  private static Command importIntoEmptyBucket(Command.Import.Item item, long upTo) {
+    return new Command.Import(StateFixture.BUCKET, /* mirror= */ false, 0, upTo, List.of(item));
+  }
+
   @Test
   void shouldImportAnEntryOnceAndKeepItsAge() {
     long created = state.machine.wallTime().epochNanos() - Duration.ofSeconds(50).toNanos();
-    var command =
-        new Command.Import(
-            StateFixture.BUCKET,
-            false,
-            0,
-            5_000_000,
-            List.of(
-                new Command.Import.Item(4_000_000, created, Operation.Put.of("k", Bytes.EMPTY))));
+    long revision = 4_000_000;
+    long lastRevision = 5_000_000;
+    var item = new Command.Import.Item(revision, created, Operation.Put.of("k", Bytes.EMPTY));
+    var command = importIntoEmptyBucket(item, lastRevision);
     apply(command);
 
     StateFixture.assertRefused(Refusal.Code.CONDITION_FAILED, apply(command));
-    assertEquals(4_000_000, state.latest("k").revision());
-    assertEquals(5_000_001, state.put("next", "v"));
+    assertEquals(revision, state.latest("k").revision());
+    assertEquals(lastRevision + 1, state.put("next", "v"));
     assertEquals(0, state.tick(Duration.ofSeconds(9)));
     assertEquals(1, state.tick(Duration.ofSeconds(11)));
   }
@@ -66,8 +68,7 @@ class ImportAndConsumerTest {
     var small = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).maxValueBytes(4));
     var item = new Command.Import.Item(1, 0, Operation.Put.of("k", Bytes.utf8("too long")));
 
-    Outcome outcome =
-        small.apply(new Command.Import(StateFixture.BUCKET, false, 0, 1, List.of(item)));
+    Outcome outcome = small.apply(importIntoEmptyBucket(item, 1));
 
     StateFixture.assertRefused(Refusal.Code.VALUE_TOO_LARGE, outcome);
     assertEquals(1, small.put("k", "v"));
@@ -78,9 +79,8 @@ class ImportAndConsumerTest {
     set("c", Action.CREATE, CONSUMER);
     set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 5, 9));
     set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 2, 4));
-    StateFixture.assertRefused(
-        Refusal.Code.CONDITION_FAILED,
-        set("c", Action.UPDATE, new StoredConsumer(6, Bytes.EMPTY, 0, 99, 99)));
+    var predecessor = new StoredConsumer(CREATED - 1, Bytes.EMPTY, 0, 99, /* position= */ 99);
+    StateFixture.assertRefused(Refusal.Code.CONDITION_FAILED, set("c", Action.UPDATE, predecessor));
 
     var snapshot = new ByteArrayOutputStream();
     state.machine.capture().writeTo(snapshot);

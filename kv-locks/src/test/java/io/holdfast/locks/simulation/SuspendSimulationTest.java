@@ -38,8 +38,7 @@ class SuspendSimulationTest {
   /** Too short for a lease to expire, or for its periodic renewal. */
   private static final Duration PROMPT = TTL.dividedBy(5);
 
-  private static final FaultPlan LATENCY =
-      new FaultPlan(Duration.ofMillis(5), 0, Duration.ZERO, 0, 0, TTL, 0, 0, 0, PROMPT);
+  private static final FaultPlan LATENCY = latencyOnly(Duration.ofMillis(5), PROMPT);
 
   enum Kind {
     MUTEX,
@@ -211,5 +210,9 @@ class SuspendSimulationTest {
     CompletableFuture<Grant> grant = call.thenApply(mapper);
     var unused = grant.whenComplete((result, error) -> call.cancel(false));
     return grant;
+  }
+
+  private static FaultPlan latencyOnly(Duration delay, Duration requestTimeout) {
+    return new FaultPlan(delay, 0, Duration.ZERO, 0, 0, TTL, 0, 0, 0, requestTimeout);
   }
 }

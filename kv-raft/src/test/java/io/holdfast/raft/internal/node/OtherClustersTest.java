@@ -22,6 +22,10 @@ class OtherClustersTest {
     assertEquals(List.of(), others.recent());
   }
 
+  /**
+   * A rejection by such a node names no cluster, so it is attributed to the last cluster that
+   * dialled before it. The report expires 10 s after that call, whatever rejections follow.
+   */
   @Test
   void shouldReportAnEarlierReleaseOnlyWhileBothSidesDial() {
     others.rejectedByUnknown();

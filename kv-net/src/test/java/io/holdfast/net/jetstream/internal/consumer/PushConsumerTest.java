@@ -120,6 +120,7 @@ class PushConsumerTest {
       }
     }
 
+    // The first window is 2 MiB: 11 values of 100 kB fill half of it, and 21 fill all of it.
     assertEquals(11, askedAfter);
     assertEquals(21, received);
     while (received < 60) {

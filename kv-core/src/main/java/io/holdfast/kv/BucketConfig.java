@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.Collections;
@@ -369,7 +370,7 @@ public record BucketConfig(
     }
 
     private static Duration defaultWindow(Duration ttl) {
-      return !ttl.isZero() && ttl.compareTo(DEFAULT_WINDOW) < 0 ? ttl : DEFAULT_WINDOW;
+      return ttl.isZero() ? DEFAULT_WINDOW : Durations.min(ttl, DEFAULT_WINDOW);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +85,7 @@ public interface Hold extends AutoCloseable {
     if (safe.isZero()) {
       throw new LockLostException(name(), token(), state());
     }
-    return timeout.compareTo(safe) < 0 ? timeout : safe;
+    return Durations.min(timeout, safe);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.holdfast.raft;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
@@ -33,6 +34,6 @@ public record DiskLimits(Duration slow, Duration hung) {
    */
   public DiskLimits hungAfter(Duration other) {
     var half = other.dividedBy(2);
-    return new DiskLimits(slow.compareTo(half) < 0 ? slow : half, other);
+    return new DiskLimits(Durations.min(slow, half), other);
   }
 }

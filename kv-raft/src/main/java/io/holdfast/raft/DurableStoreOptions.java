@@ -2,6 +2,7 @@ package io.holdfast.raft;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.CommandRules;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.store.LogBackedStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -120,7 +121,7 @@ public record DurableStoreOptions(
   private static Duration hold(Duration request) {
     Duration most = Duration.ofMinutes(1);
     Duration hold = request.multipliedBy(4).dividedBy(5);
-    return hold.compareTo(most) < 0 ? hold : most;
+    return Durations.min(hold, most);
   }
 
   /** Builds {@link DurableStoreOptions}. Not thread-safe. */

@@ -2,6 +2,7 @@ package io.holdfast.raft;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.internal.backup.BackupInput;
 import io.holdfast.kv.internal.logging.Log;
@@ -24,8 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -173,8 +172,7 @@ public final class Recovery {
               .formatted(now));
     }
     Duration given = options.lockDelay();
-    Duration delay =
-        given == null ? Collections.max(List.of(MIN_LOCK_DELAY, source.longestSession())) : given;
+    Duration delay = given == null ? Durations.max(MIN_LOCK_DELAY, source.longestSession()) : given;
     return new RecoveryReport(
         source.lastWrite(),
         source.buckets(),

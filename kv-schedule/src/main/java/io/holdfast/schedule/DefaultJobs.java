@@ -8,6 +8,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Mailbox;
@@ -273,7 +274,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
   /** Completes with true when {@code step} does, or with false when the timeout expires. */
   private CompletableFuture<Boolean> within(Duration timeout, CompletableFuture<Void> step) {
     var inTime = new CompletableFuture<Boolean>();
-    Duration delay = timeout.compareTo(MAX_DELAY) < 0 ? timeout : MAX_DELAY;
+    Duration delay = Durations.min(timeout, MAX_DELAY);
     var end = scheduler.schedule(delay, () -> inTime.complete(false));
     var unused =
         step.whenComplete(

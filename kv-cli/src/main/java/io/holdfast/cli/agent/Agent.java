@@ -4,6 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
@@ -69,8 +70,7 @@ final class Agent implements StreamService, AutoCloseable {
     this.holds = new TimedHolds(clients, loop, this::checkDrained);
     this.clock = options.scheduler().clock();
     Duration tenth = options.leaseTtl().dividedBy(10);
-    this.heartbeatInterval =
-        tenth.compareTo(MAX_HEARTBEAT_INTERVAL) < 0 ? tenth : MAX_HEARTBEAT_INTERVAL;
+    this.heartbeatInterval = Durations.min(tenth, MAX_HEARTBEAT_INTERVAL);
   }
 
   /** Checks a host without resolving it, because a DNS record can point any name at loopback. */

@@ -1,5 +1,6 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.internal.hold.HeldLock;
@@ -42,7 +43,7 @@ sealed interface Claim {
     @Override
     public Duration safeFor(Duration limit) {
       Duration safe = hold.safeFor();
-      return safe.compareTo(limit) < 0 ? safe : limit;
+      return Durations.min(safe, limit);
     }
 
     @Override

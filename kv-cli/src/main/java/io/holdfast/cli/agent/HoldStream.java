@@ -2,6 +2,7 @@ package io.holdfast.cli.agent;
 
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.Hold;
 import io.holdfast.net.http.internal.Exchange;
@@ -86,7 +87,7 @@ final class HoldStream {
    */
   private void scheduleHeartbeat(Hold held, Duration safe) {
     boolean inDoubt = safe.isZero();
-    Duration pause = inDoubt || safe.compareTo(heartbeatInterval) > 0 ? heartbeatInterval : safe;
+    Duration pause = inDoubt ? heartbeatInterval : Durations.min(safe, heartbeatInterval);
     exchange.schedule(pause, () -> heartbeat(held, inDoubt));
   }
 

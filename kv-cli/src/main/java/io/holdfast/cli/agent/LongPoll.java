@@ -1,6 +1,7 @@
 package io.holdfast.cli.agent;
 
 import io.holdfast.cli.support.Json;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.http.internal.Exchange;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,7 @@ final class LongPoll {
     if (unsubscribe == null) {
       unsubscribe = topic.subscribe.apply(() -> loop.execute(this::read));
     }
-    timer = loop.after(left.compareTo(recheck) < 0 ? left : recheck, this::read);
+    timer = loop.after(Durations.min(left, recheck), this::read);
     recheck = recheck.compareTo(MAX_RECHECK) < 0 ? recheck.multipliedBy(2) : MAX_RECHECK;
   }
 

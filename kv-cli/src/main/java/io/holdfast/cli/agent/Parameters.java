@@ -3,6 +3,7 @@ package io.holdfast.cli.agent;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.http.internal.Exchange;
@@ -105,7 +106,7 @@ record Parameters(Map<String, String> values) {
                                 + " '"
                                 + text
                                 + "' is not a duration: use a value such as 500ms or 30s"));
-    return given.compareTo(FOREVER) < 0 ? given : FOREVER;
+    return Durations.min(given, FOREVER);
   }
 
   private int permits() {

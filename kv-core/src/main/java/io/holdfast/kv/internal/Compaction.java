@@ -79,7 +79,7 @@ public final class Compaction {
         bucket.statusAsync(),
         status -> {
           boolean locks = LockLayout.isLockBucket(status.config());
-          Duration age = locks && olderThan.compareTo(SHORT_LIVED) < 0 ? SHORT_LIVED : olderThan;
+          Duration age = locks ? Durations.max(olderThan, SHORT_LIVED) : olderThan;
           then(keysOfRollouts(), kept -> read(new Plan(status, age, now, kept), 1));
         });
     return result;

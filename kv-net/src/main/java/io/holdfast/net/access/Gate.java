@@ -3,6 +3,7 @@ package io.holdfast.net.access;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.cluster.ClusterLink;
+import io.holdfast.kv.internal.Durations;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -263,7 +264,7 @@ public final class Gate implements AutoCloseable {
     refused.incrementAndGet();
     Duration byAddress = delays.recordFailure(login.from());
     Duration byName = login.user().isEmpty() ? Duration.ZERO : delays.recordFailure(login.user());
-    return new Verdict.Refused(byAddress.compareTo(byName) > 0 ? byAddress : byName);
+    return new Verdict.Refused(Durations.max(byAddress, byName));
   }
 
   /** Stops the thread pools and discards queued checks. */

@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 
@@ -10,6 +11,6 @@ public final class DrainLimit {
   /** Returns how long a drain waits for the store after its timeout. */
   public static Duration of(LocksOptions options) {
     Duration ttl = options.leaseTtl();
-    return ttl.compareTo(options.closeTimeout()) > 0 ? ttl : options.closeTimeout();
+    return Durations.max(ttl, options.closeTimeout());
   }
 }

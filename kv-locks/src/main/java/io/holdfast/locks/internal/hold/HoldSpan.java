@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.LossReason;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class HoldSpan {
   /** Limits {@code time} to the rest of the maximum hold time. */
   Duration atMost(Duration time) {
     Duration left = left();
-    return left != null && left.compareTo(time) < 0 ? left : time;
+    return left == null ? time : Durations.min(left, time);
   }
 
   /** Returns the rest of the minimum hold time, or zero. */

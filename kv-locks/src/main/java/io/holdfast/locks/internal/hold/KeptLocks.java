@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
@@ -108,7 +109,7 @@ public final class KeptLocks {
     var done = CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), firstClose);
     // After one TTL, nothing is left to hand over.
     Duration ttl = session.options.leaseTtl();
-    Duration left = timeout.compareTo(ttl) < 0 ? timeout : ttl;
+    Duration left = Durations.min(timeout, ttl);
     // The timer may have ended with the client's scheduler.
     Duration safe = Duration.ofNanos(Math.max(0, deadlineNanos - session.clock.nanos()));
     if (safe.compareTo(left) < 0 && !completes(done, safe)) {

@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.mutex;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.KeyWatcher;
 import io.holdfast.locks.internal.session.Session;
@@ -60,7 +61,7 @@ final class DeferredKeyWatcher extends KeyWatcher {
 
   private void startDelay() {
     Duration tenth = session.options.leaseTtl().dividedBy(TTL_DIVISOR);
-    Duration delay = tenth.compareTo(maxDelay) < 0 ? tenth : maxDelay;
+    Duration delay = Durations.min(tenth, maxDelay);
     if (delay.compareTo(HolderLeaseProbe.DELAY) <= 0) {
       schedule(delay, this::endDelay);
     } else {

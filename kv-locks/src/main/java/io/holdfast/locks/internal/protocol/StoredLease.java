@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.protocol;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,6 +47,6 @@ public record StoredLease(
   /** Estimates the time until expiry. The store does not count its own downtime; this does. */
   public Duration remaining(Instant now) {
     Duration left = Duration.between(now, renewed.plus(ttl));
-    return left.isNegative() ? Duration.ZERO : left.compareTo(ttl) > 0 ? ttl : left;
+    return left.isNegative() ? Duration.ZERO : Durations.min(left, ttl);
   }
 }

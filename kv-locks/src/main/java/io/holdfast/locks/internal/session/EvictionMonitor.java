@@ -5,6 +5,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.HoldKeys;
@@ -72,9 +73,7 @@ public final class EvictionMonitor {
 
   private void later() {
     Duration third = session.options.leaseTtl().dividedBy(3);
-    timer =
-        session.after(
-            third.compareTo(MAX_POLL_INTERVAL) < 0 ? third : MAX_POLL_INTERVAL, this::next);
+    timer = session.after(Durations.min(third, MAX_POLL_INTERVAL), this::next);
   }
 
   private void next() {

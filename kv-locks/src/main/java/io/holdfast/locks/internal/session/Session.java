@@ -8,6 +8,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
@@ -277,7 +278,7 @@ public final class Session implements Supervisor.Client {
 
   /** Limits a duration to {@link #NEVER} to avoid overflow. */
   public static Duration clamp(Duration time) {
-    return time.compareTo(NEVER) < 0 ? time : NEVER;
+    return Durations.min(time, NEVER);
   }
 
   /** Returns how much earlier a lease with this TTL ends locally than in the store. */
@@ -291,7 +292,7 @@ public final class Session implements Supervisor.Client {
 
   /** Returns a backoff that is short enough for a lease with the given TTL. */
   Backoff backoff(Duration leaseTtl) {
-    Duration ttl = leaseTtl.compareTo(options.leaseTtl()) < 0 ? leaseTtl : options.leaseTtl();
+    Duration ttl = Durations.min(leaseTtl, options.leaseTtl());
     // Every attempt comes here, and Duration.dividedBy computes with BigDecimal.
     long nanos = ttl.toNanos();
     return new Backoff(

@@ -8,6 +8,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
@@ -444,7 +445,7 @@ public final class SessionLease {
   /** Returns how long it takes at least until another client can hold a lock that was just lost. */
   private Duration timeToStop(LossReason reason, Duration untilExpiry) {
     if (reason instanceof LossReason.TimeUp) {
-      return margin.compareTo(untilExpiry) < 0 ? margin : untilExpiry;
+      return Durations.min(margin, untilExpiry);
     }
     return reason instanceof LossReason.UnreachablePastDeadline ? untilExpiry : Duration.ZERO;
   }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.disk;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.internal.apply.SnapshotTrigger.Taker;
 import java.time.Duration;
@@ -45,6 +46,6 @@ public final class SpaceReclaimer {
 
   private Duration nextBackoff() {
     var twice = wait.multipliedBy(2);
-    return wait.isZero() ? INITIAL_BACKOFF : twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
+    return wait.isZero() ? INITIAL_BACKOFF : Durations.min(twice, MAX_BACKOFF);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.read;
 
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Repeating;
@@ -37,7 +38,7 @@ public final class LeaderContact implements AutoCloseable {
       Duration electionTimeout) {
     this.barrier = barrier;
     this.clock = scheduler.clock();
-    this.limit = electionTimeout.compareTo(MIN_LIMIT) < 0 ? MIN_LIMIT : electionTimeout;
+    this.limit = Durations.max(electionTimeout, MIN_LIMIT);
     this.checks = new Repeating("check contact with the leader", scheduler, INTERVAL, this::check);
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.registry;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
@@ -104,7 +105,7 @@ record RegistryLock(
   }
 
   private static Duration inRange(Duration ttl) {
-    return ttl.compareTo(MAX_TTL) > 0 ? MAX_TTL : ttl;
+    return Durations.min(ttl, MAX_TTL);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.request;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.RemoteOptions;
@@ -106,6 +107,6 @@ final class OverdueCalls {
     Duration limit = failoverLimit.get();
     // No call has failed yet, so a silent connection is replaced rather than reset.
     transport.checkServer(
-        new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null, Duration.ZERO));
+        new Overdue(Durations.min(silence, limit), limit, 0, null, Duration.ZERO));
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.CallerRunsExecutor;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.ReopeningWatch;
@@ -44,7 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -93,6 +94,7 @@ public final class Session implements Supervisor.Client {
 
   private final Supervisor supervisor;
   private final Mailbox mailbox;
+  private final Executor outside;
   private final SessionRequests requests;
   private volatile Consumer<LossReason> onRecovery = reason -> {};
   private @Nullable SessionLease lease;
@@ -122,6 +124,7 @@ public final class Session implements Supervisor.Client {
     this.context = CallerContext.of(options);
     this.margin = margin(options.leaseTtl());
     this.mailbox = supervisor.mailbox();
+    this.outside = new CallerRunsExecutor(scheduler);
     this.renewals = new RenewalWindow(clock);
     this.lateWarning = new LateRenewalWarning(clock);
     this.requests =
@@ -227,11 +230,7 @@ public final class Session implements Supervisor.Client {
    * closed, because a caller may be waiting.
    */
   public void runOutside(Runnable task) {
-    try {
-      scheduler.execute(task);
-    } catch (RejectedExecutionException schedulerClosed) {
-      task.run();
-    }
+    outside.execute(task);
   }
 
   /** Runs a task in the mailbox after a delay. */

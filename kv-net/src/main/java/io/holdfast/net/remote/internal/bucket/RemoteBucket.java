@@ -21,9 +21,9 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.ApplicationHeaders;
 import io.holdfast.kv.command.CommandRules;
+import io.holdfast.kv.internal.CallerRunsExecutor;
 import io.holdfast.kv.internal.Compaction;
 import io.holdfast.net.remote.internal.request.ApiFutures;
-import io.holdfast.net.remote.internal.request.CallbackExecutor;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.watch.ConsumerListing;
 import io.holdfast.net.remote.internal.watch.WatchManager;
@@ -202,7 +202,7 @@ public final class RemoteBucket implements Bucket, Compaction.Store {
 
   @Override
   public CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
-    return new Compaction(this, this, new CallbackExecutor(watches.scheduler()), progress)
+    return new Compaction(this, this, new CallerRunsExecutor(watches.scheduler()), progress)
         .start(olderThan, watches.scheduler().clock().wallTime());
   }
 

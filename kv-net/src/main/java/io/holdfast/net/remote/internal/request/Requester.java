@@ -6,6 +6,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.CallerRunsExecutor;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.LostCalls;
 import io.holdfast.kv.internal.Supervisor;
@@ -56,7 +57,7 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private final Transport transport;
   private final Scheduler scheduler;
-  private final CallbackExecutor callbacks;
+  private final CallerRunsExecutor callbacks;
   private final Duration timeout;
   private final Duration attemptTimeout;
   private final int maxInFlight;
@@ -92,7 +93,7 @@ public final class Requester implements CallSender, Transport.Listener {
       Transport transport, Scheduler scheduler, RemoteOptions options, RemoteListener events) {
     this.transport = transport;
     this.scheduler = scheduler;
-    this.callbacks = new CallbackExecutor(scheduler);
+    this.callbacks = new CallerRunsExecutor(scheduler);
     this.order = new WriteOrder(callbacks);
     this.ordinary = new Share(callbacks);
     this.timeout = options.requestTimeout();

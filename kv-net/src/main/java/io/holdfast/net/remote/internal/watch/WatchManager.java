@@ -7,13 +7,13 @@ import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.CallerRunsExecutor;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
 import io.holdfast.net.remote.internal.connection.Transport;
-import io.holdfast.net.remote.internal.request.CallbackExecutor;
 import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.net.remote.internal.request.StreamClient;
@@ -70,7 +70,7 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
 
   /** Starts a watch whose listener runs on the scheduler. */
   Watch open(String bucket, WatchOptions watchOptions, WatchListener listener) {
-    return open(bucket, watchOptions, listener, new CallbackExecutor(scheduler));
+    return open(bucket, watchOptions, listener, new CallerRunsExecutor(scheduler));
   }
 
   /** Starts a watch whose listener runs on {@code listenerExecutor}. */

@@ -3,8 +3,8 @@ package io.holdfast.locks;
 import io.holdfast.locks.internal.hold.HoldPhase;
 import io.holdfast.locks.internal.hold.HoldSpan;
 import io.holdfast.locks.internal.hold.HoldTimes;
-import io.holdfast.locks.internal.session.LeaseTerm;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Expect;
@@ -24,7 +24,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 public class TwoReleasesTest {
   private final HoldPhase phase =
       new HoldPhase(
-          new LeaseTerm(
+          new LeaseValidity(
               new TestClock(),
               Duration.ofNanos(110),
               Duration.ofNanos(10),

@@ -2,8 +2,8 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.TestClock;
-import io.holdfast.locks.internal.session.LeaseTerm;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -24,15 +24,16 @@ import org.openjdk.jcstress.infra.results.ZZL_Result;
 @Outcome(expect = Expect.FORBIDDEN, desc = "both or neither, or the sides disagree")
 @State
 public class ReleaseAgainstLossTest {
-  private final LeaseTerm term =
-      new LeaseTerm(
+  private final LeaseValidity validity =
+      new LeaseValidity(
           new TestClock(),
           Duration.ofNanos(110),
           Duration.ofNanos(10),
           new Timestamp(0, 0),
           () -> {},
           () -> {});
-  private final HoldPhase phase = new HoldPhase(term, new HoldSpan(new TestClock(), HoldTimes.ANY));
+  private final HoldPhase phase =
+      new HoldPhase(validity, new HoldSpan(new TestClock(), HoldTimes.ANY));
 
   @Actor
   public void release(ZZL_Result result) {
@@ -41,7 +42,7 @@ public class ReleaseAgainstLossTest {
 
   @Actor
   public void loss(ZZL_Result result) {
-    term.end(new LossReason.Expired());
+    validity.end(new LossReason.Expired());
     result.r2 = phase.lose(new LossReason.Expired());
   }
 

@@ -17,7 +17,7 @@ import io.holdfast.locks.internal.protocol.MarkerTimes;
 import io.holdfast.locks.internal.session.AttemptRequests;
 import io.holdfast.locks.internal.session.KeyWatcher;
 import io.holdfast.locks.internal.session.LeaseListener;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.util.List;
@@ -323,7 +323,7 @@ final class Participant implements LeaseListener {
   }
 
   private void onRetry(Throwable error) {
-    if (abandoned && !session.cleanups.shouldRetry(lease.term().ended(), error)) {
+    if (abandoned && !session.cleanups.shouldRetry(lease.validity().ended(), error)) {
       finish();
     }
   }

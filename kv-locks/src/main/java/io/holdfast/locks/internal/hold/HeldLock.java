@@ -22,7 +22,7 @@ import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.EvictionMonitor;
 import io.holdfast.locks.internal.session.LeaseListener;
-import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LeaseValidity;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase},
- * {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
+ * {@link LeaseValidity} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
  */
 public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
   private static final Log log = Log.of(HeldLock.class);
@@ -78,7 +78,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     this.token = token;
     this.span = new HoldSpan(session.clock, request.times());
     this.requester = request.requester();
-    this.phase = new HoldPhase(lease.term(), span);
+    this.phase = new HoldPhase(lease.validity(), span);
     this.callbacks = new StateCallbacks(keys.name(), session.scheduler, session::runOutside);
     this.attempt = granted.id();
     this.entry = granted.entry(token, revision, span);
@@ -206,7 +206,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public Duration safeFor() {
-    return isOver() ? Duration.ZERO : span.atMost(lease.term().remaining());
+    return isOver() ? Duration.ZERO : span.atMost(lease.validity().remaining());
   }
 
   @Override
@@ -219,7 +219,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   @Override
   public HoldState state() {
     HoldState now = phase.now();
-    return now instanceof HoldState.Held ? lease.alive(lease.term().remaining()) : now;
+    return now instanceof HoldState.Held ? lease.alive(lease.validity().remaining()) : now;
   }
 
   @Override
@@ -472,7 +472,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public void atRisk() {
-    callbacks.publish(new HoldState.AtRisk(lease.term().remaining()));
+    callbacks.publish(new HoldState.AtRisk(lease.validity().remaining()));
   }
 
   @Override

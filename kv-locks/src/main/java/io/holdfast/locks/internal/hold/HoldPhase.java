@@ -2,7 +2,7 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LossReason;
-import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LeaseValidity;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,17 +15,17 @@ public final class HoldPhase {
   private static final HoldState HELD = new HoldState.Held();
   private static final HoldState RELEASED = new HoldState.Released();
 
-  private final LeaseTerm term;
+  private final LeaseValidity validity;
   private final HoldSpan span;
   private final AtomicReference<HoldState> phase = new AtomicReference<>(HELD);
 
-  public HoldPhase(LeaseTerm term, HoldSpan span) {
-    this.term = term;
+  public HoldPhase(LeaseValidity validity, HoldSpan span) {
+    this.validity = validity;
     this.span = span;
   }
 
   boolean held() {
-    return isHeld() && span.ended() == null && term.held();
+    return isHeld() && span.ended() == null && validity.held();
   }
 
   /** Returns the state, first recording a loss if a deadline has passed. */
@@ -49,7 +49,7 @@ public final class HoldPhase {
   }
 
   private @Nullable LossReason ended() {
-    LossReason ended = term.ended();
+    LossReason ended = validity.ended();
     return ended == null ? span.ended() : ended;
   }
 

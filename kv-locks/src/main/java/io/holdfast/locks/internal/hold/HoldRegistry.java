@@ -61,7 +61,7 @@ public final class HoldRegistry {
    */
   public CompletableFuture<Void> closeLeases() {
     var ending = new ArrayList<CompletableFuture<?>>();
-    // First, so that no more work begins. This only ends the local terms. A later mailbox task
+    // First, so that no more work begins. This ends the leases only locally. A later mailbox task
     // deletes the leases, except those that keep() marks as abandoned below.
     ending.add(session.close());
     var working = new LinkedHashSet<>(holds);

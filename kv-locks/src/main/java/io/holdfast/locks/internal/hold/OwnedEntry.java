@@ -87,7 +87,7 @@ final class OwnedEntry implements HoldEntry {
             entry.record().attempt(),
             lease.ref(),
             entry.revision(),
-            () -> lease.term().ended(),
+            () -> lease.validity().ended(),
             outcome -> released(outcome, done))
         .by(this::step)
         .whenRefused(refused)
@@ -107,7 +107,7 @@ final class OwnedEntry implements HoldEntry {
       session.afterUnlessClosed(span.remainingMinimum(), this::wake);
     } else if (resting
         && !span.remainingMinimum().isZero()
-        && !HoldRelease.wentSince(lease.term().ended())) {
+        && !HoldRelease.wentSince(lease.validity().ended())) {
       // Had an unacknowledged write been applied, its entry would still exist.
       done.accept(ReleaseOutcome.LOST);
     } else {

@@ -30,7 +30,7 @@ final class RenewalWaiters {
       ensured.completeExceptionally(held.notHeld());
     } else if (span.atMost(least).compareTo(least) < 0) {
       ensured.completeExceptionally(tooShort(least));
-    } else if (lease.term().remaining().compareTo(least) >= 0) {
+    } else if (lease.validity().remaining().compareTo(least) >= 0) {
       ensured.complete(null);
     } else {
       waiting.add(() -> ensure(least, ensured));

@@ -16,7 +16,7 @@ import io.holdfast.locks.internal.metrics.LockListener;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.LeaseListener;
-import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LeaseValidity;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class GrantedLease implements Lease, LeaseListener {
   private final Session session;
   private final SessionLease lease;
   private final LeaseRef ref;
-  private final LeaseTerm term;
+  private final LeaseValidity validity;
   private final LockListener.Span span;
 
   /** The listeners that have yet to be notified of a loss. */
@@ -61,7 +61,7 @@ final class GrantedLease implements Lease, LeaseListener {
     this.session = client.session;
     this.lease = lease;
     this.ref = lease.ref();
-    this.term = lease.term();
+    this.validity = lease.validity();
     this.span = session.events.leasing();
   }
 
@@ -82,7 +82,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public Duration safeFor() {
-    return term.remaining();
+    return validity.remaining();
   }
 
   @Override
@@ -103,7 +103,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   private void beginRenewal(CompletableFuture<Void> result) {
     long number = lease.forceRenewal();
-    if (term.ended() != null) {
+    if (validity.ended() != null) {
       client.fail(result, gone());
       return;
     }
@@ -171,7 +171,7 @@ final class GrantedLease implements Lease, LeaseListener {
       throw new InvalidArgumentException(
           "cannot attach key '" + key + "': 'lease.' and 'member.' are reserved prefixes");
     }
-    if (term.ended() != null) {
+    if (validity.ended() != null) {
       return CompletableFuture.failedFuture(gone());
     }
     return session.call(
@@ -205,8 +205,8 @@ final class GrantedLease implements Lease, LeaseListener {
   @Override
   public CompletableFuture<Void> revokeAsync() {
     // A lease that has passed its deadline was lost, not revoked.
-    if (term.ended() == null) {
-      term.end(REVOKED);
+    if (validity.ended() == null) {
+      validity.end(REVOKED);
     }
     var result = client.newRevocation();
     session.post(

@@ -152,7 +152,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   }
 
   private void register(SessionLease lease) {
-    if (lease.term().ended() != null || lease == registering) {
+    if (lease.validity().ended() != null || lease == registering) {
       return;
     }
     Group.Member sent = member;
@@ -165,7 +165,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
           replied(lease);
           stored = sent;
           finish(waiting, null);
-          if (lease.term().ended() == null) {
+          if (lease.validity().ended() == null) {
             if (lease != registered) {
               registered = lease;
               joined();
@@ -271,7 +271,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   }
 
   private void checkKey(SessionLease lease) {
-    if (lease.term().ended() == null) {
+    if (lease.validity().ended() == null) {
       session.request(
           bucket -> bucket.getAsync(key),
           found -> {

@@ -100,7 +100,7 @@ public final class LeaseClient implements Leases {
     lease.whenReady(
         () -> {
           // The TTL counts from the first request, so an outage can use it up.
-          if (mayRepeat && lease.term().ended() != null && !result.isDone()) {
+          if (mayRepeat && lease.validity().ended() != null && !result.isDone()) {
             grant(ttl, result, false);
             return;
           }

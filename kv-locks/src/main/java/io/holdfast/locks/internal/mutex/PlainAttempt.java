@@ -155,7 +155,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
         bucket -> bucket.getAsync(keys.lock()),
         found -> confirmed(taken, found.filter(taken.record()::wrote)),
         error -> {
-          if (!over && taken.lease().term().ended() == null && Session.isRetryable(error)) {
+          if (!over && taken.lease().validity().ended() == null && Session.isRetryable(error)) {
             listener.retrying(error);
             later(() -> readBack(taken));
           } else {
@@ -168,12 +168,12 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     if (over) {
       return;
     }
-    if (found.isEmpty() || taken.lease().term().ended() != null) {
+    if (found.isEmpty() || taken.lease().validity().ended() != null) {
       // A grant seen after the lease deadline is void (guarantee G29).
       gone();
       return;
     }
-    if (!taken.lease().term().held()) {
+    if (!taken.lease().validity().held()) {
       // After a suspend, only a renewal can confirm the grant. held() has requested one.
       afterRenewal(taken.lease(), () -> confirmed(taken, found));
       return;

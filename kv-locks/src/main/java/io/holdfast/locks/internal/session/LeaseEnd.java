@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Removes a lease from the store after its term. Confined to the session's mailbox. */
+/** Removes a lease from the store after its validity. Confined to the session's mailbox. */
 final class LeaseEnd {
   private static final Log log = Log.of(SessionLease.class);
   private static final int MAX_DELETE_ATTEMPTS = 10;

@@ -9,7 +9,7 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LeasedKey;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,7 +25,7 @@ final class LeaseRenewal {
 
   private final Session session;
   private final LeasedKey record;
-  private final LeaseTerm term;
+  private final LeaseValidity validity;
   private final Runnable onConfirmed;
   private final AtomicBoolean doubtPosted = new AtomicBoolean();
 
@@ -62,18 +62,18 @@ final class LeaseRenewal {
    *
    * @param created when the create request was first sent
    * @param revision the revision at which the lease was created
-   * @param onConfirmed called when the term is extended
+   * @param onConfirmed called when the validity is extended
    */
   LeaseRenewal(
       Session session,
       LeasedKey record,
-      LeaseTerm term,
+      LeaseValidity validity,
       Timestamp created,
       long revision,
       Runnable onConfirmed) {
     this.session = session;
     this.record = record;
-    this.term = term;
+    this.validity = validity;
     this.confirmed = created;
     this.dueNanos = created.nanos();
     this.creationRevision = revision;
@@ -200,7 +200,7 @@ final class LeaseRenewal {
 
   /** Returns whether a renewal that came due should still be sent. */
   boolean isWanted() {
-    return !over && term.ended() == null && (automatic || requested);
+    return !over && validity.ended() == null && (automatic || requested);
   }
 
   /** Sends a renewal. Only the window calls this. */
@@ -274,7 +274,7 @@ final class LeaseRenewal {
     revision = Math.max(revision, newRevision);
     var first = sent.get(number);
     sent.headMap(number, true).clear();
-    if (over || first == null || !term.confirm(first)) {
+    if (over || first == null || !validity.confirm(first)) {
       return;
     }
     confirmed = first;
@@ -291,7 +291,7 @@ final class LeaseRenewal {
       verify();
     } else if (error instanceof NotFoundException) {
       // The bucket is gone, and every lease with it.
-      term.end(new LossReason.Forced());
+      validity.end(new LossReason.Forced());
     } else {
       log.debug("Renewal of lease {} failed, trying again", record.key(), error);
       schedule(backoff.next());
@@ -309,19 +309,19 @@ final class LeaseRenewal {
     if (found.isEmpty()) {
       session.requestUrgent(
           bucket -> bucket.historyAsync(record.key()),
-          history -> term.end(LeaseRecord.reasonIn(history.items())),
-          unknown -> term.end(new LossReason.Expired()));
+          history -> validity.end(LeaseRecord.reasonIn(history.items())),
+          unknown -> validity.end(new LossReason.Expired()));
       return;
     }
     if (!record.wrote(found.get())) {
-      term.end(new LossReason.Expired());
+      validity.end(new LossReason.Expired());
       return;
     }
     long number = LeaseRecord.renewalOf(found.get());
     if (number == 0 && found.get().revision() != creationRevision) {
       // The lease expired and a delayed create request then recreated the key. That entry owns
       // nothing and will expire.
-      term.end(new LossReason.Expired());
+      validity.end(new LossReason.Expired());
       return;
     }
     renewed(number, found.get().revision());

@@ -49,7 +49,7 @@ public final class LeaseStatusReporter implements LeaseListener {
   void follow(SessionLease begun) {
     lease = begun;
     begun.add(this);
-    moved(begun.alive(begun.term().remaining()));
+    moved(begun.alive(begun.validity().remaining()));
   }
 
   @Override
@@ -60,7 +60,7 @@ public final class LeaseStatusReporter implements LeaseListener {
   @Override
   public void atRisk() {
     if (lease != null) {
-      moved(new HoldState.AtRisk(lease.term().remaining()));
+      moved(new HoldState.AtRisk(lease.validity().remaining()));
     }
   }
 

@@ -19,7 +19,7 @@ import io.holdfast.locks.LossRecord;
 import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LeasedKey;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -35,7 +35,7 @@ import org.slf4j.event.Level;
 /**
  * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees
  * G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread
- * may call {@link #term}, {@link #alive}, {@link #status} and {@link #expiresAfterError}.
+ * may call {@link #validity}, {@link #alive}, {@link #status} and {@link #expiresAfterError}.
  */
 public final class SessionLease {
   private static final Log log = Log.of(SessionLease.class);
@@ -43,7 +43,7 @@ public final class SessionLease {
   private enum Phase {
     CREATING,
     LIVE,
-    /** An error in this client has ended the term, and the holders have yet to be notified. */
+    /** An error in this client has ended the validity, and the holders have yet to be notified. */
     DISTRUSTED,
     /** The lease has ended, or is no longer wanted. {@link LeaseEnd} removes it. */
     OVER
@@ -61,7 +61,7 @@ public final class SessionLease {
 
   private final LocalQueues queues = new LocalQueues();
   private @Nullable LeaseRef ref;
-  private @Nullable LeaseTerm term;
+  private @Nullable LeaseValidity validity;
   private @Nullable LeaseRenewal renewal;
   private volatile boolean atRisk;
   private Phase phase = Phase.CREATING;
@@ -88,8 +88,8 @@ public final class SessionLease {
     return ready(ref);
   }
 
-  public LeaseTerm term() {
-    return ready(term);
+  public LeaseValidity validity() {
+    return ready(validity);
   }
 
   private LeaseRenewal renewal() {
@@ -127,16 +127,16 @@ public final class SessionLease {
   public EvictionMonitor evictionMonitor() {
     if (evictionMonitor == null) {
       evictionMonitor =
-          new EvictionMonitor(session, ref(), () -> term().end(new LossReason.Forced()));
+          new EvictionMonitor(session, ref(), () -> validity().end(new LossReason.Forced()));
     }
     return evictionMonitor;
   }
 
   /** Returns the current status. Thread-safe. */
   LeaseStatus status() {
-    // Called first because it may end the term.
-    Duration left = term().remaining();
-    LossReason ended = term().ended();
+    // Called first because it may end the validity.
+    Duration left = validity().remaining();
+    LossReason ended = validity().ended();
     return new LeaseStatus(
         ref(), ended == null ? alive(left) : LeaseStatusReporter.ended(ended), left);
   }
@@ -156,7 +156,7 @@ public final class SessionLease {
     return ttl().minus(margin);
   }
 
-  /** Returns what is left of that time, even if the term has ended early. */
+  /** Returns what is left of that time, even if the validity has ended early. */
   public Duration safeTimeLeft() {
     return excess(safeTime(), renewal().sinceConfirmed());
   }
@@ -167,7 +167,7 @@ public final class SessionLease {
    * @param onRetry called on each retryable error until then
    */
   public void whenReady(Runnable ready, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {
-    if (term != null) {
+    if (validity != null) {
       ready.run();
     } else {
       waiting.add(new Pending(ready, onRetry, failed));
@@ -175,7 +175,7 @@ public final class SessionLease {
   }
 
   public void add(LeaseListener listener) {
-    LossReason ended = term().ended();
+    LossReason ended = validity().ended();
     if (isOver() && ended != null) {
       listener.lost(ended);
     } else {
@@ -240,7 +240,7 @@ public final class SessionLease {
   private void created(long revision) {
     var instance = new LeaseRef(record.key(), revision);
     var begun =
-        new LeaseTerm(
+        new LeaseValidity(
             session.clock,
             ttl(),
             margin,
@@ -249,7 +249,7 @@ public final class SessionLease {
             () -> renewal().inDoubt());
     renewal = new LeaseRenewal(session, record, begun, created, revision, this::confirmed);
     ref = instance;
-    term = begun;
+    validity = begun;
     if (isOver()) {
       begun.end(new LossReason.Closed());
       end.now();
@@ -310,10 +310,10 @@ public final class SessionLease {
 
   private void watchDeadline() {
     deadlineTimer.cancel();
-    if (term().ended() != null) {
+    if (validity().ended() != null) {
       return;
     }
-    long left = term().nanosLeft();
+    long left = validity().nanosLeft();
     if (!renewal().isAutomatic()) {
       deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
       return;
@@ -335,28 +335,28 @@ public final class SessionLease {
 
   /** Does what a timer should have done, if an error has swallowed it. */
   void check() {
-    if (term == null || isOver()) {
+    if (validity == null || isOver()) {
       return;
     }
-    if (term.ended() != null) {
+    if (validity.ended() != null) {
       session.postUrgent(this::ended);
       return;
     }
     // Renews at once if the wall clock has stepped.
-    var unused = term.remaining();
+    var unused = validity.remaining();
     renewal().renewIfOverdue();
-    if (!atRisk && renewal().isAutomatic() && term.nanosLeft() <= riskyNanos()) {
+    if (!atRisk && renewal().isAutomatic() && validity.nanosLeft() <= riskyNanos()) {
       watchDeadline();
     }
   }
 
-  /** Ends the term after an error in this client. {@link #abort} must follow. */
+  /** Ends the validity after an error in this client. {@link #abort} must follow. */
   void distrust(LossReason reason) {
-    if (term != null) {
+    if (validity != null) {
       expiresAfterError |=
           session.expiresAfterErrors && listeners.stream().anyMatch(LeaseListener::isHolder);
       phase = isOver() ? phase : Phase.DISTRUSTED;
-      term.end(reason);
+      validity.end(reason);
     }
   }
 
@@ -367,7 +367,7 @@ public final class SessionLease {
 
   /** Ends the lease from whatever state an error has left it in. */
   void abort(Throwable error) {
-    if (term == null) {
+    if (validity == null) {
       fail(error);
     } else {
       cleanUp(true);
@@ -384,7 +384,7 @@ public final class SessionLease {
   private void cleanUp(boolean afterError) {
     boolean first = !isOver();
     phase = Phase.OVER;
-    var reason = term().ended();
+    var reason = validity().ended();
     if (reason == null) {
       throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
     }
@@ -457,7 +457,9 @@ public final class SessionLease {
 
   /** Returns whether the lease ended for a reason other than closing. */
   boolean isLost() {
-    return term != null && term.ended() != null && !(term.ended() instanceof LossReason.Closed);
+    return validity != null
+        && validity.ended() != null
+        && !(validity.ended() instanceof LossReason.Closed);
   }
 
   /** Returns the future of {@link #close} without closing the lease. */
@@ -473,8 +475,8 @@ public final class SessionLease {
     if (!isAbandoned()) {
       end.policy = LeaseEnd.Policy.DELETE;
     }
-    if (term != null) {
-      term.end(new LossReason.Closed());
+    if (validity != null) {
+      validity.end(new LossReason.Closed());
       // After a close no holder needs the safety margin, so delete a lost lease now.
       // This does nothing to a lease that was alive until here, which cleanUp ends later.
       end.delete();

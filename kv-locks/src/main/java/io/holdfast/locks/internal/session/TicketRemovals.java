@@ -36,7 +36,7 @@ public final class TicketRemovals {
    */
   public record Removal(
       String ticket,
-      LeaseTerm term,
+      LeaseValidity validity,
       List<KeyRange> ranges,
       Consumer<Map<KeyRange, RangeResult>> done) {}
 
@@ -97,7 +97,7 @@ public final class TicketRemovals {
       open.remove(name, this);
       if (!session.cleanups.isFinishing()) {
         // Deleting the lease removes all its tickets in one write.
-        drop(removal -> removal.term().ended() instanceof LossReason.Closed);
+        drop(removal -> removal.validity().ended() instanceof LossReason.Closed);
       }
       if (removals.isEmpty()) {
         permit.release();
@@ -142,7 +142,7 @@ public final class TicketRemovals {
       permit.release();
       drop(
           removal ->
-              !session.cleanups.shouldRetry(removal.term().ended(), error)
+              !session.cleanups.shouldRetry(removal.validity().ended(), error)
                   || error instanceof NotFoundException);
       if (!removals.isEmpty()) {
         session.after(backoff.next(), this::submit);

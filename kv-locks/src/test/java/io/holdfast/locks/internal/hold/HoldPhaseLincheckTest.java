@@ -3,9 +3,9 @@ package io.holdfast.locks.internal.hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.SteppingClock;
-import io.holdfast.locks.internal.session.LeaseTerm;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
-import io.holdfast.locks.internal.session.LeaseTermLincheckTest;
+import io.holdfast.locks.internal.session.LeaseValidity;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidityLincheckTest;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Tag;
@@ -18,10 +18,10 @@ public class HoldPhaseLincheckTest {
   private static final long TTL = 100;
 
   private final SteppingClock clock = new SteppingClock();
-  private final LeaseTerm term =
-      new LeaseTerm(
+  private final LeaseValidity validity =
+      new LeaseValidity(
           clock, Duration.ofNanos(TTL), Duration.ZERO, new Timestamp(0, 0), () -> {}, () -> {});
-  private final HoldPhase phase = new HoldPhase(term, new HoldSpan(clock, HoldTimes.ANY));
+  private final HoldPhase phase = new HoldPhase(validity, new HoldSpan(clock, HoldTimes.ANY));
 
   private static String name(HoldState state) {
     return state.getClass().getSimpleName();
@@ -56,6 +56,6 @@ public class HoldPhaseLincheckTest {
 
   @Test
   void shouldBeLinearizable() {
-    LeaseTermLincheckTest.options().check(getClass());
+    LeaseValidityLincheckTest.options().check(getClass());
   }
 }

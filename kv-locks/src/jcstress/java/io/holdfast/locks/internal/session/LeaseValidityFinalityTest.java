@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.locks.TestClock;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -20,10 +20,10 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 @Outcome(id = "false, true", expect = Expect.FORBIDDEN, desc = "lost, and then held again")
 @Outcome(id = "true, false", expect = Expect.FORBIDDEN, desc = "held past its deadline")
 @State
-public class LeaseTermFinalityTest {
+public class LeaseValidityFinalityTest {
   private final TestClock clock = new TestClock();
-  private final LeaseTerm term =
-      new LeaseTerm(
+  private final LeaseValidity validity =
+      new LeaseValidity(
           clock,
           Duration.ofNanos(110),
           Duration.ofNanos(10),
@@ -33,17 +33,17 @@ public class LeaseTermFinalityTest {
 
   @Actor
   public void renewal() {
-    term.confirm(new Timestamp(50, 50));
+    validity.confirm(new Timestamp(50, 50));
   }
 
   @Actor
   public void look(ZZ_Result result) {
     clock.moveTo(120);
-    result.r1 = term.held();
+    result.r1 = validity.held();
   }
 
   @Arbiter
   public void lookAgain(ZZ_Result result) {
-    result.r2 = term.held();
+    result.r2 = validity.held();
   }
 }

@@ -7,37 +7,42 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local deadline of a lease (guarantee G29).
+ * Whether this client may still rely on a lease (guarantee G29). The validity lasts until the
+ * <em>local deadline</em>: the time at which the last confirmed renewal was sent, plus the TTL,
+ * minus the safety margin. The store counts the whole TTL from when it applied that renewal, so the
+ * lease ends here before it expires there. {@link #end} ends the validity earlier.
  *
- * <p>Lock-free. The first thread that sees the deadline pass ends the term, and a later
- * confirmation cannot revive it. Ending the term happens-before any observation that it has ended.
+ * <p>Lock-free. The first thread that sees the deadline pass ends the validity, so no timer has to
+ * be on time, and a later confirmation cannot revive it. The end happens-before any observation of
+ * it.
  */
-public final class LeaseTerm {
+public final class LeaseValidity {
   private final Clock clock;
   private final long ttlNanos;
   private final long marginNanos;
   private final AtomicReference<Phase> phase;
   private final Runnable afterEnd;
-  private final Runnable inDoubt;
+  private final Runnable onSuspend;
 
   /**
-   * Creates a term confirmed by a request that was first sent at {@code sent}.
+   * Starts the validity of a lease that was created by a request that was first sent at {@code
+   * sent}.
    *
-   * @param afterEnd called once by the thread that ends the term; must not block
-   * @param inDoubt called by readers after an apparent machine suspend; must not block
+   * @param afterEnd called once by the thread that ends the validity; must not block
+   * @param onSuspend called by readers after an apparent machine suspend; must not block
    */
-  public LeaseTerm(
+  public LeaseValidity(
       Clock clock,
       Duration ttl,
       Duration margin,
       Timestamp sent,
       Runnable afterEnd,
-      Runnable inDoubt) {
+      Runnable onSuspend) {
     this.clock = clock;
     this.ttlNanos = ttl.toNanos();
     this.marginNanos = margin.toNanos();
     this.afterEnd = afterEnd;
-    this.inDoubt = inDoubt;
+    this.onSuspend = onSuspend;
     this.phase = new AtomicReference<>(alive(sent));
   }
 
@@ -49,13 +54,14 @@ public final class LeaseTerm {
     }
   }
 
+  /** Returns whether any time {@linkplain #remaining remains}. */
   public boolean held() {
     return !remaining().isZero();
   }
 
   /**
-   * Returns the time until the deadline, less any apparent suspend, or zero if the term has ended.
-   * A suspend alone does not end it, because it may be a step of the wall clock.
+   * Returns the time until the deadline, less any apparent suspend, or zero if the validity has
+   * ended. A suspend alone does not end it, because it may be a step of the wall clock.
    */
   public Duration remaining() {
     while (phase.get() instanceof Alive alive) {
@@ -64,12 +70,12 @@ public final class LeaseTerm {
       if (left > 0) {
         long suspended = suspendedNanos(alive.sent, now);
         if (suspended > 0) {
-          inDoubt.run();
+          onSuspend.run();
           return Duration.ofNanos(Math.max(0, left - suspended));
         }
         return Duration.ofNanos(left);
       }
-      endAt(alive);
+      expire(alive);
     }
     return Duration.ZERO;
   }
@@ -79,11 +85,13 @@ public final class LeaseTerm {
     return phase.get() instanceof Alive alive ? alive.deadlineNanos - clock.nanos() : 0;
   }
 
-  /** Extends the term from the send time of a confirmed renewal. Returns false if it has ended. */
+  /**
+   * Extends the validity from the send time of a confirmed renewal. Returns false if it has ended.
+   */
   boolean confirm(Timestamp sent) {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() <= 0) {
-        endAt(alive);
+        expire(alive);
       } else if (sent.nanos - alive.sent.nanos < 0 || phase.compareAndSet(alive, alive(sent))) {
         return true;
       }
@@ -91,7 +99,7 @@ public final class LeaseTerm {
     return false;
   }
 
-  /** Ends the term and returns whether this call ended it. */
+  /** Ends the validity and returns whether this call ended it. */
   public boolean end(LossReason reason) {
     while (phase.get() instanceof Alive alive) {
       if (phase.compareAndSet(alive, new Ended(reason))) {
@@ -102,18 +110,18 @@ public final class LeaseTerm {
     return false;
   }
 
-  /** Checks the deadline and returns why the term ended, or null if it has not. */
+  /** Checks the deadline and returns why the validity ended, or null if it has not. */
   public @Nullable LossReason ended() {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() > 0) {
         return null;
       }
-      endAt(alive);
+      expire(alive);
     }
     return phase.get() instanceof Ended ended ? ended.reason : null;
   }
 
-  private void endAt(Alive overdue) {
+  private void expire(Alive overdue) {
     var silence = Duration.ofNanos(overdue.deadlineNanos - overdue.sent.nanos);
     if (phase.compareAndSet(overdue, new Ended(new LossReason.UnreachablePastDeadline(silence)))) {
       afterEnd.run();

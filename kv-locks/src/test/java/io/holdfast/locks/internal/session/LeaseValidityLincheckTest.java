@@ -2,7 +2,7 @@ package io.holdfast.locks.internal.session;
 
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.SteppingClock;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import io.holdfast.testkit.internal.TestDepth;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
@@ -10,15 +10,15 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a lease term is linearizable, so that it is never valid after it has ended. */
+/** Tests that the validity is linearizable, so that a lease is never valid after it has ended. */
 @Tag("G29")
 @Tag("extended")
-public class LeaseTermLincheckTest {
+public class LeaseValidityLincheckTest {
   private static final long TTL = 100;
 
   private final SteppingClock clock = new SteppingClock();
-  private final LeaseTerm term =
-      new LeaseTerm(
+  private final LeaseValidity validity =
+      new LeaseValidity(
           clock, Duration.ofNanos(TTL), Duration.ZERO, new Timestamp(0, 0), () -> {}, () -> {});
 
   @Operation
@@ -28,23 +28,23 @@ public class LeaseTermLincheckTest {
 
   @Operation
   public boolean held() {
-    return term.held();
+    return validity.held();
   }
 
   /** A renewal that was sent at the beginning of the second step. */
   @Operation
   public boolean confirm() {
-    return term.confirm(new Timestamp(TTL * 2 / 3, TTL * 2 / 3));
+    return validity.confirm(new Timestamp(TTL * 2 / 3, TTL * 2 / 3));
   }
 
   @Operation
   public boolean end() {
-    return term.end(new LossReason.Closed());
+    return validity.end(new LossReason.Closed());
   }
 
   @Operation
   public String ended() {
-    LossReason reason = term.ended();
+    LossReason reason = validity.ended();
     return reason == null ? "" : reason.getClass().getSimpleName();
   }
 
@@ -53,7 +53,7 @@ public class LeaseTermLincheckTest {
     options().check(getClass());
   }
 
-  /** Enough to find a term that a late confirmation revives, in some seconds. */
+  /** Enough to find a lease that a late confirmation revives, in some seconds. */
   public static ModelCheckingOptions options() {
     return new ModelCheckingOptions()
         .threads(2)

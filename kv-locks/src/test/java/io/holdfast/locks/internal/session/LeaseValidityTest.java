@@ -5,17 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.locks.LossReason;
-import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Guarantee G29 on the local clock alone: TTL 100 ms, margin 10 ms. */
-class LeaseTermTest {
+class LeaseValidityTest {
   private final VirtualScheduler time = new VirtualScheduler(7);
   private int ends;
-  private final LeaseTerm term =
-      new LeaseTerm(
+  private final LeaseValidity validity =
+      new LeaseValidity(
           time.clock(),
           Duration.ofMillis(100),
           Duration.ofMillis(10),
@@ -30,11 +30,11 @@ class LeaseTermTest {
   @Test
   void shouldBeHeldForTheTtlMinusTheSafetyMargin() {
     pass(89);
-    assertTrue(term.held());
-    assertEquals(Duration.ofMillis(1), term.remaining());
+    assertTrue(validity.held());
+    assertEquals(Duration.ofMillis(1), validity.remaining());
 
     pass(1);
-    assertFalse(term.held());
+    assertFalse(validity.held());
   }
 
   @Test
@@ -43,9 +43,9 @@ class LeaseTermTest {
     var sent = Timestamp.now(time.clock());
     pass(50);
 
-    assertTrue(term.confirm(sent));
+    assertTrue(validity.confirm(sent));
 
-    assertEquals(Duration.ofMillis(40), term.remaining());
+    assertEquals(Duration.ofMillis(40), validity.remaining());
   }
 
   @Test
@@ -56,8 +56,8 @@ class LeaseTermTest {
     var sent = Timestamp.now(time.clock());
     pass(40);
 
-    assertFalse(term.confirm(sent), "also when nobody has asked since the deadline");
-    assertFalse(term.held());
+    assertFalse(validity.confirm(sent), "also when nobody has asked since the deadline");
+    assertFalse(validity.held());
   }
 
   @Test
@@ -65,38 +65,38 @@ class LeaseTermTest {
     pass(10);
     var older = Timestamp.now(time.clock());
     pass(10);
-    assertTrue(term.confirm(Timestamp.now(time.clock())));
+    assertTrue(validity.confirm(Timestamp.now(time.clock())));
 
-    assertTrue(term.confirm(older));
+    assertTrue(validity.confirm(older));
 
-    assertEquals(Duration.ofMillis(90), term.remaining());
+    assertEquals(Duration.ofMillis(90), validity.remaining());
   }
 
   @Test
   void shouldPreserveTheFirstLossReasonWhenTheLeaseIsEndedTwice() {
-    assertTrue(term.end(new LossReason.Forced()));
-    assertFalse(term.end(new LossReason.Closed()));
+    assertTrue(validity.end(new LossReason.Forced()));
+    assertFalse(validity.end(new LossReason.Closed()));
     pass(200);
 
-    assertFalse(term.held());
-    assertEquals(new LossReason.Forced(), term.ended());
+    assertFalse(validity.held());
+    assertEquals(new LossReason.Forced(), validity.ended());
     assertEquals(1, ends);
   }
 
   @Test
   void shouldShortenTheLeaseUntilRenewalAfterAWallClockJump() {
-    Duration left = term.remaining();
+    Duration left = validity.remaining();
     time.setWallTime(time.clock().wallTime().plusMillis(5));
     assertEquals(
-        left, term.remaining(), "half of the margin is left for clocks of different rates");
+        left, validity.remaining(), "half of the margin is left for clocks of different rates");
     time.setWallTime(time.clock().wallTime().plusMillis(1));
-    assertEquals(left.minusMillis(6), term.remaining());
+    assertEquals(left.minusMillis(6), validity.remaining());
     time.setWallTime(time.clock().wallTime().plus(left));
-    assertFalse(term.held());
+    assertFalse(validity.held());
 
     pass(5);
-    assertTrue(term.confirm(Timestamp.now(time.clock())));
+    assertTrue(validity.confirm(Timestamp.now(time.clock())));
 
-    assertTrue(term.held());
+    assertTrue(validity.held());
   }
 }

@@ -219,7 +219,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   @Override
   public HoldState state() {
     HoldState now = phase.now();
-    return now instanceof HoldState.Held ? lease.alive(lease.validity().remaining()) : now;
+    return now instanceof HoldState.Held ? lease.holdState(lease.validity().remaining()) : now;
   }
 
   @Override
@@ -403,8 +403,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return lease;
   }
 
-  /** Releases the entry, which would otherwise last as long as its abandoned lease. */
-  CompletableFuture<ReleaseOutcome> releaseAbandoned() {
+  /**
+   * Releases the entry, which would otherwise last as long as the lease that is kept for other
+   * holds.
+   */
+  CompletableFuture<ReleaseOutcome> releaseFromKeptLease() {
     if (phase.now() instanceof HoldState.Lost) {
       var done = new CompletableFuture<ReleaseOutcome>();
       entry.skipMinimumTime();

@@ -62,14 +62,14 @@ public final class HoldRegistry {
   public CompletableFuture<Void> closeLeases() {
     var ending = new ArrayList<CompletableFuture<?>>();
     // First, so that no more work begins. This ends the leases only locally. A later mailbox task
-    // deletes the leases, except those that keep() marks as abandoned below.
+    // deletes the leases, except those that are kept below.
     ending.add(session.close());
     var working = new LinkedHashSet<>(holds);
     working.removeIf(held -> !held.work.isRunning());
     kept.keep(working);
     for (HeldLock held : all()) {
-      if (held.lease().isAbandoned() && !working.contains(held)) {
-        ending.add(held.releaseAbandoned());
+      if (held.lease().isKeptAfterClose() && !working.contains(held)) {
+        ending.add(held.releaseFromKeptLease());
       }
     }
     // Only for tasks: the client of a leader, job or partition has already used up its time to

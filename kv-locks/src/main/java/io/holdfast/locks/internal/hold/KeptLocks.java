@@ -55,7 +55,7 @@ public final class KeptLocks {
   void keep(Iterable<HeldLock> working) {
     var handOvers = new HashMap<HeldLock, CompletableFuture<?>>();
     for (HeldLock held : working) {
-      held.lease().abandon();
+      held.lease().keepAfterClose();
       counts.merge(held.lease(), 1, Integer::sum);
       var handOver =
           held.work.outcome.thenComposeAsync(
@@ -81,9 +81,7 @@ public final class KeptLocks {
 
   private CompletableFuture<Void> handOver(HeldLock held) {
     boolean last = counts.merge(held.lease(), -1, Integer::sum) == 0;
-    return last
-        ? held.lease().deleteAbandoned()
-        : held.releaseAbandoned().thenAccept(outcome -> {});
+    return last ? held.lease().deleteKept() : held.releaseFromKeptLease().thenAccept(outcome -> {});
   }
 
   /** Returns the hand-over of a task's lock, or a completed future if the lock was not kept. */

@@ -72,7 +72,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
 
   @Override
   public void stopWaiting() {
-    lease.tickets().remove(ticketKey);
+    lease.ticketWatch().remove(ticketKey);
     watcher.end();
   }
 
@@ -129,7 +129,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
    * needed.
    */
   private void queueBehind() {
-    lease.tickets().add(ticketKey, this);
+    lease.ticketWatch().add(ticketKey, this);
     enqueue(
         keys.queue(),
         writes.queueBehind(),
@@ -149,7 +149,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
 
   /** Queues regardless of the lock's state. */
   private void queue() {
-    lease.tickets().add(ticketKey, this);
+    lease.ticketWatch().add(ticketKey, this);
     // A refusal means that an earlier request was applied.
     enqueue(
         keys.queue(),

@@ -49,7 +49,7 @@ public final class LeaseStatusReporter implements LeaseListener {
   void follow(SessionLease begun) {
     lease = begun;
     begun.add(this);
-    moved(begun.alive(begun.validity().remaining()));
+    moved(begun.holdState(begun.validity().remaining()));
   }
 
   @Override

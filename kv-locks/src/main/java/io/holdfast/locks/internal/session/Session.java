@@ -153,7 +153,7 @@ public final class Session implements Supervisor.Client {
     var reason = new LossReason.Forced("its own client after " + Printable.text(cause));
     var ending = List.copyOf(leases);
     Runnable abandonRequests = requests.reset();
-    ending.forEach(each -> each.distrust(reason));
+    ending.forEach(each -> each.beginAbort(reason));
     lease = null;
     latchWaiters = new LocalQueues();
     windows = new RequestWindows(options, this::failed);
@@ -163,7 +163,7 @@ public final class Session implements Supervisor.Client {
     var error =
         new IndeterminateException(
             "the client was restarted after " + Printable.text(cause) + "; try again");
-    ending.forEach(each -> each.abort(error));
+    ending.forEach(each -> each.finishAbort(error));
     List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
     abandonRequests.run();
     futures.failAll(error, this::runOutside);

@@ -33,9 +33,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees
- * G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread
- * may call {@link #validity}, {@link #alive}, {@link #status} and {@link #expiresAfterError}.
+ * One lease of a lock client. It is created once, renewed until it is lost or closed, and then
+ * removed from the store (guarantees G25, G29). {@link LeaseValidity} decides whether it still
+ * counts, {@link LeaseRenewal} renews it, and {@link LeaseRemoval} removes it.
+ *
+ * <p>The lease is <em>lost</em>, permanently and with all its holds, when the first of these ends
+ * its validity:
+ *
+ * <ul>
+ *   <li>The local deadline passes: no renewal sent within the last {@link #safeTime} has been
+ *       confirmed. The request that created the lease counts as the first renewal.
+ *   <li>The store shows that the lease has expired or was deleted ({@link LeaseRenewal#verify}), or
+ *       that its bucket is gone.
+ *   <li>An {@link Error} interrupts this client ({@link #beginAbort}).
+ * </ul>
+ *
+ * <p>{@link #close} ends the validity too, with the reason {@link LossReason.Closed}. A failed
+ * renewal does not, and is retried. Nor does an apparent machine suspend, which only shortens the
+ * remaining time until a renewal is confirmed. In the last third of its safe time, a lease that is
+ * kept alive is <em>at risk</em>, but still valid.
+ *
+ * <p>Any thread may see the validity end. The phase follows in a later mailbox task:
+ *
+ * <pre>
+ * From      Event                              To        Effect
+ * CREATING  the store confirms the creation    LIVE      renewals start
+ * CREATING  failCreation, close, finishAbort   OVER      the callers of whenReady fail
+ * LIVE      the validity has ended             OVER      notifyAndRemove
+ * LIVE      beginAbort                         ABORTING  the validity ends
+ * ABORTING  finishAbort, or as from LIVE       OVER      notifyAndRemove
+ * </pre>
+ *
+ * <p>Most methods may be called only once the lease {@linkplain #whenReady is ready}. Confined to
+ * the session's mailbox, except for {@link #validity}, {@link #holdState}, {@link #status} and
+ * {@link #expiresAfterError}.
  */
 public final class SessionLease {
   private static final Log log = Log.of(SessionLease.class);
@@ -44,59 +75,67 @@ public final class SessionLease {
     CREATING,
     LIVE,
     /** An error in this client has ended the validity, and the holders have yet to be notified. */
-    DISTRUSTED,
-    /** The lease has ended, or is no longer wanted. {@link LeaseEnd} removes it. */
+    ABORTING,
+    /** The lease has ended, or is no longer wanted. {@link LeaseRemoval} removes it. */
     OVER
   }
 
+  /** The callbacks of one call to {@link #whenReady}. */
+  private record Pending(Runnable ready, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {}
+
   private final Session session;
   private final LeasedKey record;
-  private final boolean plainAtFirst;
   private final Duration margin;
-  private final Timestamp created;
-  private final Backoff createBackoff;
   private final Set<LeaseListener> listeners = new LinkedHashSet<>();
-  private final List<Pending> waiting = new ArrayList<>();
-  private final LeaseEnd end;
-
   private final LocalQueues queues = new LocalQueues();
+  private final LeaseRemoval removal;
+  private Phase phase = Phase.CREATING;
+
+  // Used while the lease is being created.
+  private final Timestamp firstSent;
+  private final boolean plainAtFirst;
+  private final Backoff createBackoff;
+  private final List<Pending> pending = new ArrayList<>();
+  private boolean bucketReopened;
+
+  // Null until the lease has been created.
   private @Nullable LeaseRef ref;
   private @Nullable LeaseValidity validity;
   private @Nullable LeaseRenewal renewal;
+
+  // Created on first use.
+  private @Nullable TicketWatch ticketWatch;
+  private @Nullable EvictionMonitor evictionMonitor;
+
   private volatile boolean atRisk;
-  private Phase phase = Phase.CREATING;
-  private boolean bucketReopened;
   private volatile boolean expiresAfterError;
   private Scheduler.Cancellation deadlineTimer = () -> {};
-  private @Nullable TicketWatch tickets;
-  private @Nullable EvictionMonitor evictionMonitor;
 
   SessionLease(Session session, LeasedKey record) {
     this.session = session;
     this.record = record;
     this.plainAtFirst = session.isPlain();
     this.margin = session.margin(record.ttl());
-    this.created = Timestamp.now(session.clock);
+    this.firstSent = Timestamp.now(session.clock);
     this.createBackoff = session.backoff(record.ttl());
-    this.end =
-        new LeaseEnd(session, record, bucket -> record.end(bucket, ref(), renewal().revision()));
+    this.removal =
+        new LeaseRemoval(
+            session, record, bucket -> record.end(bucket, ref(), renewal().revision()));
   }
 
-  private record Pending(Runnable ready, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {}
-
   public LeaseRef ref() {
-    return ready(ref);
+    return requireCreated(ref);
   }
 
   public LeaseValidity validity() {
-    return ready(validity);
+    return requireCreated(validity);
   }
 
   private LeaseRenewal renewal() {
-    return ready(renewal);
+    return requireCreated(renewal);
   }
 
-  private <T> T ready(@Nullable T part) {
+  private <T> T requireCreated(@Nullable T part) {
     if (part == null) {
       throw new IllegalStateException("lease '" + record.key() + "' is not ready");
     }
@@ -112,13 +151,14 @@ public final class SessionLease {
   }
 
   /** Returns the watch on this lease's tickets. */
-  public TicketWatch tickets() {
-    if (tickets == null) {
-      tickets = new TicketWatch(session, ref());
+  public TicketWatch ticketWatch() {
+    if (ticketWatch == null) {
+      ticketWatch = new TicketWatch(session, ref());
     }
-    return tickets;
+    return ticketWatch;
   }
 
+  /** Returns this client's waiters whose tickets belong to this lease. */
   public LocalQueues queues() {
     return queues;
   }
@@ -138,11 +178,11 @@ public final class SessionLease {
     Duration left = validity().remaining();
     LossReason ended = validity().ended();
     return new LeaseStatus(
-        ref(), ended == null ? alive(left) : LeaseStatusReporter.ended(ended), left);
+        ref(), ended == null ? holdState(left) : LeaseStatusReporter.ended(ended), left);
   }
 
   /** Returns the state of a hold that has {@code left} until the local deadline. Thread-safe. */
-  public HoldState alive(Duration left) {
+  public HoldState holdState(Duration left) {
     return atRisk || left.isZero() ? new HoldState.AtRisk(left) : new HoldState.Held();
   }
 
@@ -151,12 +191,12 @@ public final class SessionLease {
     return margin;
   }
 
-  /** Returns the safe time that one confirmed renewal provides. */
+  /** Returns how long the lease is valid after a confirmed renewal was sent. */
   public Duration safeTime() {
     return ttl().minus(margin);
   }
 
-  /** Returns what is left of that time, even if the validity has ended early. */
+  /** Returns what is left of the {@link #safeTime}, even if the validity has ended early. */
   public Duration safeTimeLeft() {
     return excess(safeTime(), renewal().sinceConfirmed());
   }
@@ -170,10 +210,11 @@ public final class SessionLease {
     if (validity != null) {
       ready.run();
     } else {
-      waiting.add(new Pending(ready, onRetry, failed));
+      pending.add(new Pending(ready, onRetry, failed));
     }
   }
 
+  /** Adds a listener, or notifies it at once if the others have been notified of the end. */
   public void add(LeaseListener listener) {
     LossReason ended = validity().ended();
     if (isOver() && ended != null) {
@@ -187,8 +228,9 @@ public final class SessionLease {
     listeners.remove(listener);
   }
 
+  /** Sends the request that creates the lease. */
   void create() {
-    session.requestUrgent(this::createIn, this::created, this::createFailed);
+    session.requestUrgent(this::createIn, this::onCreated, this::onCreateError);
   }
 
   private CompletionStage<Long> createIn(Bucket bucket) {
@@ -198,24 +240,25 @@ public final class SessionLease {
     return record.create(bucket);
   }
 
-  private void createFailed(Throwable error) {
-    long age = session.clock.nanos() - created.nanos();
+  private void onCreateError(Throwable error) {
+    long age = session.clock.nanos() - firstSent.nanos();
     if (!plainAtFirst && session.isPlain()) {
       // A background connection has reached plain NATS. Each waiter must choose its protocol again.
-      fail(new UnavailableException("the store has only just connected: try again", error));
+      failCreation(new UnavailableException("the store has only just connected: try again", error));
     } else if (error instanceof AlreadyExistsException
         || (isOver() && error instanceof IndeterminateException)) {
+      // The key may be from one of this lease's own requests, whose reply was lost.
       session.requestUrgent(
-          bucket -> bucket.getAsync(record.key()), this::createdEarlier, this::createFailed);
+          bucket -> bucket.getAsync(record.key()), this::checkEarlierCreate, this::onCreateError);
     } else if (!isOver() && Session.isRetryable(error) && age < createTimeoutNanos()) {
-      waiting.forEach(each -> each.onRetry.accept(error));
+      pending.forEach(each -> each.onRetry.accept(error));
       session.afterUrgent(createBackoff.next(), this::create);
     } else if (!isOver() && error instanceof NotFoundException && !bucketReopened) {
       // The session has dropped its handle of the missing bucket, so this request recreates it.
       bucketReopened = true;
       create();
     } else {
-      fail(error);
+      failCreation(error);
     }
   }
 
@@ -224,52 +267,54 @@ public final class SessionLease {
   }
 
   /** Checks whether an earlier create request was applied. */
-  private void createdEarlier(Optional<Entry> found) {
+  private void checkEarlierCreate(Optional<Entry> found) {
     if (found.isPresent() && record.wrote(found.get())) {
-      created(found.get().revision());
+      onCreated(found.get().revision());
     } else if (found.isPresent() || record.isShared()) {
       // The other holder of a busy lock may have released it already.
-      fail(new AlreadyExistsException("key '" + record.key() + "' was created by another client"));
+      failCreation(
+          new AlreadyExistsException("key '" + record.key() + "' was created by another client"));
     } else {
-      fail(
+      failCreation(
           new UnavailableException(
               "lease '" + record.key() + "' ended before its creation was confirmed: try again"));
     }
   }
 
-  private void created(long revision) {
+  private void onCreated(long revision) {
     var instance = new LeaseRef(record.key(), revision);
     var begun =
         new LeaseValidity(
             session.clock,
             ttl(),
             margin,
-            created,
-            () -> session.postUrgent(this::ended),
+            firstSent,
+            () -> session.postUrgent(this::onValidityEnded),
             () -> renewal().inDoubt());
-    renewal = new LeaseRenewal(session, record, begun, created, revision, this::confirmed);
+    renewal = new LeaseRenewal(session, record, begun, firstSent, revision, this::onRenewed);
     ref = instance;
     validity = begun;
     if (isOver()) {
+      // Nobody wants the lease any more.
       begun.end(new LossReason.Closed());
-      end.now();
+      removal.now();
       return;
     }
     phase = Phase.LIVE;
     renewal.begin();
     watchDeadline();
     session.ready(this);
-    var ready = List.copyOf(waiting);
-    waiting.clear();
+    var ready = List.copyOf(pending);
+    pending.clear();
     ready.forEach(each -> each.ready.run());
   }
 
-  private void fail(Throwable error) {
+  private void failCreation(Throwable error) {
     phase = Phase.OVER;
     session.forget(this);
-    end.gone.complete(false);
-    var failed = List.copyOf(waiting);
-    waiting.clear();
+    removal.gone.complete(false);
+    var failed = List.copyOf(pending);
+    pending.clear();
     failed.forEach(each -> each.failed.accept(error));
   }
 
@@ -298,18 +343,24 @@ public final class SessionLease {
     renewal().verify();
   }
 
-  private void confirmed() {
+  private void onRenewed() {
     atRisk = false;
     watchDeadline();
     List.copyOf(listeners).forEach(LeaseListener::confirmed);
   }
 
-  private long riskyNanos() {
+  /** Returns the time before the local deadline from which the lease is at risk. */
+  private long atRiskNanos() {
     return safeTime().toNanos() / 3;
   }
 
+  /**
+   * Sets a timer that notices the local deadline even if no holder asks. Before that, it reports a
+   * lease that is kept alive as at risk, and then renews it more often.
+   */
   private void watchDeadline() {
     deadlineTimer.cancel();
+    // This call ends the validity if the deadline has passed.
     if (validity().ended() != null) {
       return;
     }
@@ -318,44 +369,47 @@ public final class SessionLease {
       deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
       return;
     }
-    long riskyNanos = riskyNanos();
-    if (left <= riskyNanos && !atRisk) {
+    long atRiskNanos = atRiskNanos();
+    if (left <= atRiskNanos && !atRisk) {
       atRisk = true;
       session.lateWarning.report(record.key(), Duration.ofNanos(left));
       session.events.late();
       List.copyOf(listeners).forEach(LeaseListener::atRisk);
     }
-    long pause = left - riskyNanos;
+    long pause = left - atRiskNanos;
     if (atRisk) {
       renewNow();
-      pause = Math.min(left, riskyNanos / 3);
+      pause = Math.min(left, atRiskNanos / 3);
     }
     deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
   }
 
-  /** Does what a timer should have done, if an error has swallowed it. */
+  /** Runs periodically, to do the work of any timer or task that an error has swallowed. */
   void check() {
     if (validity == null || isOver()) {
       return;
     }
     if (validity.ended() != null) {
-      session.postUrgent(this::ended);
+      session.postUrgent(this::onValidityEnded);
       return;
     }
     // Renews at once if the wall clock has stepped.
     var unused = validity.remaining();
     renewal().renewIfOverdue();
-    if (!atRisk && renewal().isAutomatic() && validity.nanosLeft() <= riskyNanos()) {
+    if (!atRisk && renewal().isAutomatic() && validity.nanosLeft() <= atRiskNanos()) {
       watchDeadline();
     }
   }
 
-  /** Ends the validity after an error in this client. {@link #abort} must follow. */
-  void distrust(LossReason reason) {
+  /**
+   * Ends the validity after an error in this client, without notifying anybody yet. {@link
+   * #finishAbort} must follow.
+   */
+  void beginAbort(LossReason reason) {
     if (validity != null) {
       expiresAfterError |=
           session.expiresAfterErrors && listeners.stream().anyMatch(LeaseListener::isHolder);
-      phase = isOver() ? phase : Phase.DISTRUSTED;
+      phase = isOver() ? phase : Phase.ABORTING;
       validity.end(reason);
     }
   }
@@ -365,23 +419,26 @@ public final class SessionLease {
     return expiresAfterError;
   }
 
-  /** Ends the lease from whatever state an error has left it in. */
-  void abort(Throwable error) {
+  /** Notifies the holders or waiting callers, in whatever phase an error has left the lease. */
+  void finishAbort(Throwable error) {
     if (validity == null) {
-      fail(error);
+      failCreation(error);
     } else {
-      cleanUp(true);
+      notifyAndRemove(true);
     }
   }
 
-  private void ended() {
+  private void onValidityEnded() {
     if (!isOver()) {
-      cleanUp(phase == Phase.DISTRUSTED);
+      notifyAndRemove(phase == Phase.ABORTING);
     }
   }
 
-  /** Notifies the holders and then deletes the lease. It is repeated after an error. */
-  private void cleanUp(boolean afterError) {
+  /**
+   * Stops all activity, starts the removal and notifies the listeners. Safe to repeat after an
+   * error.
+   */
+  private void notifyAndRemove(boolean afterError) {
     boolean first = !isOver();
     phase = Phase.OVER;
     var reason = validity().ended();
@@ -391,19 +448,20 @@ public final class SessionLease {
     renewal().end();
     deadlineTimer.cancel();
     session.forget(this);
-    if (tickets != null) {
-      tickets.close();
+    if (ticketWatch != null) {
+      ticketWatch.close();
     }
     if (evictionMonitor != null) {
       evictionMonitor.end();
     }
     boolean aborted = afterError && !(reason instanceof LossReason.Closed);
     if (aborted && expiresAfterError) {
-      end.byExpiry();
+      removal.byExpiry();
     } else if (aborted || reason instanceof LossReason.UnreachablePastDeadline) {
-      end.afterMargin();
+      // The store may still have the lease, and deleting it frees locks whose holders are working.
+      removal.afterMargin();
     } else {
-      end.now();
+      removal.now();
     }
     for (LeaseListener listener : List.copyOf(listeners)) {
       listener.lost(reason);
@@ -450,9 +508,9 @@ public final class SessionLease {
     return reason instanceof LossReason.UnreachablePastDeadline ? untilExpiry : Duration.ZERO;
   }
 
+  /** Returns by how much {@code time} exceeds {@code limit}, or zero. */
   private static Duration excess(Duration time, Duration limit) {
-    Duration difference = time.minus(limit);
-    return difference.isNegative() ? Duration.ZERO : difference;
+    return Durations.max(time.minus(limit), Duration.ZERO);
   }
 
   /** Returns whether the lease ended for a reason other than closing. */
@@ -464,7 +522,7 @@ public final class SessionLease {
 
   /** Returns the future of {@link #close} without closing the lease. */
   CompletableFuture<Boolean> gone() {
-    return end.gone;
+    return removal.gone;
   }
 
   /**
@@ -472,48 +530,53 @@ public final class SessionLease {
    * still alive.
    */
   public CompletableFuture<Boolean> close() {
-    if (!isAbandoned()) {
-      end.policy = LeaseEnd.Policy.DELETE;
+    if (!isKeptAfterClose()) {
+      removal.policy = LeaseRemoval.Policy.DELETE;
     }
     if (validity != null) {
       validity.end(new LossReason.Closed());
       // After a close no holder needs the safety margin, so delete a lost lease now.
-      // This does nothing to a lease that was alive until here, which cleanUp ends later.
-      end.delete();
+      // A lease that was valid until here is not affected: notifyAndRemove removes it later.
+      removal.delete();
     } else if (!isOver()) {
       phase = Phase.OVER;
-      var failed = List.copyOf(waiting);
-      waiting.clear();
+      var failed = List.copyOf(pending);
+      pending.clear();
       failed.forEach(
           each -> each.failed.accept(new UnavailableException("the lock client is closed")));
     }
-    return end.gone;
+    return removal.gone;
   }
 
   /** Returns why the lease could not be deleted after it ended, or null. */
   public @Nullable Throwable deleteFailure() {
-    return end.failure;
+    return removal.failure;
   }
 
   /**
-   * Keeps a lease that this mailbox task has closed, until {@link #deleteAbandoned} or its expiry.
+   * Leaves the lease in the store until {@link #deleteKept} or its expiry, because work still runs
+   * under its holds. Call in the mailbox task that closes the lease, which is otherwise deleted
+   * next.
    */
-  public void abandon() {
-    end.policy = LeaseEnd.Policy.EXPIRE;
+  public void keepAfterClose() {
+    removal.policy = LeaseRemoval.Policy.KEEP_AFTER_CLOSE;
   }
 
-  /** Deletes an abandoned lease. Awaits no timer, because a closed client may have none. */
-  public CompletableFuture<Void> deleteAbandoned() {
-    end.delete();
-    return end.attempted;
+  /**
+   * Deletes a lease that was {@linkplain #keepAfterClose kept}. The future awaits no timer, because
+   * a closed client may have none.
+   */
+  public CompletableFuture<Void> deleteKept() {
+    removal.delete();
+    return removal.attempted;
+  }
+
+  public boolean isKeptAfterClose() {
+    return removal.policy == LeaseRemoval.Policy.KEEP_AFTER_CLOSE;
   }
 
   /** Leaves the lease in the store after its local deadline, until {@link #close} or its expiry. */
   public void keepAfterLoss() {
-    end.policy = LeaseEnd.Policy.KEEP_AFTER_LOSS;
-  }
-
-  public boolean isAbandoned() {
-    return end.policy == LeaseEnd.Policy.EXPIRE;
+    removal.policy = LeaseRemoval.Policy.KEEP_AFTER_LOSS;
   }
 }

@@ -12,12 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Removes a lease from the store after its validity. Confined to the session's mailbox. */
-final class LeaseEnd {
+/**
+ * Removes a lease from the store once its validity has ended. Confined to the session's mailbox.
+ */
+final class LeaseRemoval {
   private static final Log log = Log.of(SessionLease.class);
   private static final int MAX_DELETE_ATTEMPTS = 10;
 
-  /** The attempts for an abandoned lease that need no timer, which a closed client may lack. */
+  /** The attempts without a timer for a lease kept after closing: a closed client may have none. */
   private static final int IMMEDIATE_ATTEMPTS = 3;
 
   /** When the lease is deleted. */
@@ -26,16 +28,16 @@ final class LeaseEnd {
     DELETE,
     /** As {@link #DELETE}, except that only closing deletes a lease with working holders. */
     KEEP_AFTER_LOSS,
-    /** As {@link #DELETE}, except that a closed lease is left to expire. */
-    EXPIRE
+    /** As {@link #DELETE}, except that a closed lease stays until {@link #delete} or its expiry. */
+    KEEP_AFTER_CLOSE
   }
 
   private enum Phase {
-    NOT_BEGUN,
+    NOT_STARTED,
     /** The lease stays in the store, so that its holders can stop. */
-    STOPPING,
+    AWAITING_HOLDERS,
     /** The lease is being deleted, is left to expire, or is gone. */
-    LEAVING
+    REMOVING
   }
 
   /** Completes when the lease is deleted or left to expire, with whether it was still alive. */
@@ -52,10 +54,11 @@ final class LeaseEnd {
   private final Session session;
   private final LeasedKey record;
   private final Function<Bucket, CompletionStage<Boolean>> deletion;
-  private Phase phase = Phase.NOT_BEGUN;
+  private Phase phase = Phase.NOT_STARTED;
   private Scheduler.Cancellation timer = () -> {};
 
-  LeaseEnd(Session session, LeasedKey record, Function<Bucket, CompletionStage<Boolean>> deletion) {
+  LeaseRemoval(
+      Session session, LeasedKey record, Function<Bucket, CompletionStage<Boolean>> deletion) {
     this.session = session;
     this.record = record;
     this.deletion = deletion;
@@ -64,8 +67,8 @@ final class LeaseEnd {
   /** Ends a lease whose holders need no time to stop. It is repeated after an error. */
   void now() {
     timer.cancel();
-    phase = Phase.STOPPING;
-    if (policy == Policy.EXPIRE) {
+    phase = Phase.AWAITING_HOLDERS;
+    if (policy == Policy.KEEP_AFTER_CLOSE) {
       gone.complete(true);
     } else {
       delete();
@@ -75,7 +78,7 @@ final class LeaseEnd {
   /** Gives the holders as much time to stop as expiry would. It is repeated after an error. */
   void afterMargin() {
     timer.cancel();
-    phase = Phase.STOPPING;
+    phase = Phase.AWAITING_HOLDERS;
     if (policy != Policy.KEEP_AFTER_LOSS) {
       timer = session.afterUrgent(session.margin(record.ttl()), this::deleteUnlessBusy);
     }
@@ -84,13 +87,13 @@ final class LeaseEnd {
   /** Leaves the lease to expire, even if the client closes. It is repeated after an error. */
   void byExpiry() {
     timer.cancel();
-    phase = Phase.LEAVING;
+    phase = Phase.REMOVING;
     timer = session.afterUrgent(record.ttl(), () -> gone.complete(true));
   }
 
   /** Leaves the lease to expire if deleting it would delay the renewals of others. */
   private void deleteUnlessBusy() {
-    if (phase == Phase.STOPPING && session.renewals.isFull()) {
+    if (phase == Phase.AWAITING_HOLDERS && session.renewals.isFull()) {
       timer = session.afterUrgent(record.ttl(), this::expired);
     } else {
       delete();
@@ -98,8 +101,8 @@ final class LeaseEnd {
   }
 
   private void expired() {
-    if (phase == Phase.STOPPING && session.renewals.isFull()) {
-      phase = Phase.LEAVING;
+    if (phase == Phase.AWAITING_HOLDERS && session.renewals.isFull()) {
+      phase = Phase.REMOVING;
       gone.complete(true);
     } else {
       delete();
@@ -108,8 +111,8 @@ final class LeaseEnd {
 
   /** Deletes the lease now, if it only stays for its holders to stop. */
   void delete() {
-    if (phase == Phase.STOPPING) {
-      phase = Phase.LEAVING;
+    if (phase == Phase.AWAITING_HOLDERS) {
+      phase = Phase.REMOVING;
       timer.cancel();
       send(session.backoff(), 1, false);
     }
@@ -126,7 +129,7 @@ final class LeaseEnd {
         error -> {
           boolean sent = uncertain || error instanceof IndeterminateException;
           if (Session.isRetryable(error)
-              && policy == Policy.EXPIRE
+              && policy == Policy.KEEP_AFTER_CLOSE
               && attempt < IMMEDIATE_ATTEMPTS) {
             send(backoff, attempt + 1, sent);
             return;

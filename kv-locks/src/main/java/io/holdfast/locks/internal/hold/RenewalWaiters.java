@@ -34,7 +34,7 @@ final class RenewalWaiters {
       ensured.complete(null);
     } else {
       waiting.add(() -> ensure(least, ensured));
-      lease.renewNow();
+      lease.renewEarly();
     }
   }
 

@@ -102,7 +102,7 @@ final class GrantedLease implements Lease, LeaseListener {
   }
 
   private void beginRenewal(CompletableFuture<Void> result) {
-    long number = lease.forceRenewal();
+    long number = lease.requestRenewal();
     if (validity.ended() != null) {
       client.fail(result, gone());
       return;
@@ -130,7 +130,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public void confirmed() {
-    finishRenewals(lease.lastRenewal(), null);
+    finishRenewals(lease.lastConfirmedRenewal(), null);
     updateKeepAlive();
   }
 

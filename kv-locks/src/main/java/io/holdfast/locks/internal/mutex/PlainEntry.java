@@ -47,7 +47,7 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
         new LeaseListener() {
           @Override
           public void confirmed() {
-            if (lease.lastRenewal() >= renewal[0]) {
+            if (lease.lastConfirmedRenewal() >= renewal[0]) {
               lease.remove(this);
               record.accepted(value);
               done.run();
@@ -65,7 +65,7 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
           lease.remove(shown);
           failed.accept(refusal);
         });
-    renewal[0] = lease.forceRenewal();
+    renewal[0] = lease.requestRenewal();
     lease.add(shown);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.WrongRevisionException;
@@ -17,8 +18,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
- * Renewals pass through the session's {@link RenewalWindow}. Confined to the session's mailbox,
- * except for {@link #inDoubt}.
+ *
+ * <p>A renewal takes these steps:
+ *
+ * <ol>
+ *   <li>The timer or {@link #renewEarly} marks it as due, or a caller {@linkplain #requestRenewal
+ *       requests} it.
+ *   <li>{@link #enqueue} submits it to the session's {@link RenewalWindow}.
+ *   <li>The window calls {@link #send} when it has room.
+ *   <li>{@link #confirm} extends the lease's validity, counted from the time of sending.
+ * </ol>
+ *
+ * <p>A failed renewal is retried until the validity ends. This class ends it only if the store
+ * shows that the lease or its bucket is gone.
+ *
+ * <p>Confined to the session's mailbox, except for {@link #onSuspend}.
  */
 final class LeaseRenewal {
   private static final Log log = Log.of(LeaseRenewal.class);
@@ -27,35 +41,45 @@ final class LeaseRenewal {
   private final LeasedKey record;
   private final LeaseValidity validity;
   private final Runnable onConfirmed;
-  private final AtomicBoolean doubtPosted = new AtomicBoolean();
+  private final long creationRevision;
+
+  /** Keeps readers of the validity from posting a task each after a suspend. */
+  private final AtomicBoolean suspendPosted = new AtomicBoolean();
 
   /** The send times of unconfirmed renewals, by sequence number. */
-  private final TreeMap<Long, Timestamp> sent = new TreeMap<>();
+  private final TreeMap<Long, Timestamp> unconfirmed = new TreeMap<>();
 
-  private final long creationRevision;
+  /** The last known revision of the lease key. A renewal applies only at that revision. */
   private long revision;
 
   /** The revision that the latest renewal expects. */
   private long lastExpected;
 
-  private long renewals;
+  // Sequence numbers of renewals. The creation has number 0.
+  private long lastSent;
   private long lastConfirmed;
-  private long dueNanos;
-  private boolean over;
+
+  /** When renewal {@link #lastConfirmed} was sent. */
+  private Timestamp confirmedSendTime;
+
+  /** Whether renewals are sent when they are due, and not only on request. */
   private boolean automatic = true;
 
-  /** Whether a renewal came due while {@link #automatic} was off. */
-  private boolean overdue;
+  /** Whether a renewal has come due and has not been sent yet. */
+  private boolean due;
 
-  /** Whether the latest renewal has not been answered. */
-  private boolean awaitingReply;
-
-  /** Whether a caller needs a renewal that has not been sent yet. */
+  /** Whether a caller has requested a renewal that has not been sent yet. */
   private boolean requested;
 
-  private Timestamp confirmed;
+  /** Whether renewal {@link #lastSent} has not been answered. */
+  private boolean awaitingReply;
+
+  private boolean stopped;
   private Backoff backoff;
   private Scheduler.Cancellation timer = () -> {};
+
+  /** When {@link #timer} should fire. */
+  private long dueNanos;
 
   /**
    * Creates the renewal loop without starting it.
@@ -74,7 +98,7 @@ final class LeaseRenewal {
     this.session = session;
     this.record = record;
     this.validity = validity;
-    this.confirmed = created;
+    this.confirmedSendTime = created;
     this.dueNanos = created.nanos();
     this.creationRevision = revision;
     this.revision = revision;
@@ -82,23 +106,23 @@ final class LeaseRenewal {
     this.backoff = session.backoff(record.ttl());
   }
 
-  void begin() {
-    schedule(pause(confirmed));
+  void start() {
+    schedule(untilNext(confirmedSendTime));
   }
 
-  void end() {
-    over = true;
+  void stop() {
+    stopped = true;
     timer.cancel();
     session.renewals.withdraw(this);
-    session.renewals.release(this);
+    session.renewals.freeSlot(this);
     session.renewals.sendWaiting();
   }
 
-  /** While this is off, only {@link #forceRenewal} sends a renewal. */
+  /** While this is off, only {@link #requestRenewal} sends a renewal. */
   void setAutomatic(boolean enabled) {
     automatic = enabled;
-    if (overdue) {
-      renewIfAutomatic();
+    if (due) {
+      markDue();
     }
   }
 
@@ -111,108 +135,105 @@ final class LeaseRenewal {
     return revision;
   }
 
-  /** Returns the time since the last confirmed renewal was sent. */
-  Duration sinceConfirmed() {
-    return since(confirmed);
-  }
-
-  /** Requests a renewal after an apparent machine suspend. Thread-safe. */
-  void inDoubt() {
-    if (doubtPosted.compareAndSet(false, true)) {
-      session.postUrgent(this::renewNow);
-    }
-  }
-
-  /** Sends a renewal now, unless one has just been sent. */
-  void renewNow() {
-    boolean recent =
-        !sent.isEmpty()
-            && session.clock.nanos() - sent.lastEntry().getValue().nanos()
-                < record.ttl().toNanos() / 20;
-    if (!recent) {
-      renewIfAutomatic();
-    }
-    doubtPosted.set(false);
-  }
-
-  /**
-   * Sends a renewal and returns its sequence number. Calls during a renewal share the next one,
-   * because concurrent requests expect the same revision and all but one would fail.
-   */
-  long forceRenewal() {
-    requested = true;
-    long number = renewals + 1;
-    renewIfRequested();
-    return number;
-  }
-
-  private void renewIfRequested() {
-    if (requested && !awaitingReply) {
-      renew();
-    }
-  }
-
   /** Returns the sequence number of the last confirmed renewal, or 0 if there is none. */
   long lastConfirmed() {
     return lastConfirmed;
   }
 
-  private Duration pause(Timestamp from) {
-    double third = record.ttl().toNanos() / 3.0;
-    double jittered = third * (0.9 + 0.2 * session.options.random().nextDouble());
-    return Duration.ofNanos((long) jittered - (session.clock.nanos() - from.nanos()));
+  /** Returns the time since the last confirmed renewal was sent. */
+  Duration sinceConfirmed() {
+    return since(confirmedSendTime);
   }
 
-  private void schedule(Duration pause) {
-    timer.cancel();
-    dueNanos = session.clock.nanos() + pause.toNanos();
-    timer = session.afterRepeatable(pause, this::renewIfAutomatic);
+  /**
+   * Renews early after an apparent machine suspend, to learn if the lease survived. Thread-safe.
+   */
+  void onSuspend() {
+    if (suspendPosted.compareAndSet(false, true)) {
+      session.postUrgent(this::renewEarly);
+    }
   }
 
-  /** Renews if the timer should have, but no renewal has been sent. */
-  void renewIfOverdue() {
+  /** Marks a renewal as due now, unless one that was just sent is still unconfirmed. */
+  void renewEarly() {
+    boolean recent =
+        !unconfirmed.isEmpty()
+            && session.clock.nanos() - unconfirmed.lastEntry().getValue().nanos()
+                < record.ttl().toNanos() / 20;
+    if (!recent) {
+      markDue();
+    }
+    suspendPosted.set(false);
+  }
+
+  /** Marks a renewal as due if the timer is late, because an error may have swallowed it. */
+  void checkTimer() {
     if (session.clock.nanos() - dueNanos > record.ttl().toNanos() / 20) {
-      renewIfAutomatic();
+      markDue();
     }
   }
 
-  private void renewIfAutomatic() {
-    overdue = true;
+  private void markDue() {
+    due = true;
     if (automatic) {
-      renew();
+      enqueue();
     }
   }
 
-  private void renew() {
+  /**
+   * Requests a renewal and returns the sequence number that it will have. Calls during a renewal
+   * share the next one, because concurrent renewals expect the same revision and all but one would
+   * fail.
+   */
+  long requestRenewal() {
+    requested = true;
+    long number = lastSent + 1;
+    enqueueIfRequested();
+    return number;
+  }
+
+  private void enqueueIfRequested() {
+    if (requested && !awaitingReply) {
+      enqueue();
+    }
+  }
+
+  /** Submits a renewal to the window, which sends the most urgent ones first. */
+  private void enqueue() {
     if (!isWanted()) {
       return;
     }
     // A second renewal is not urgent, because the unanswered one will probably succeed.
-    Timestamp latest = awaitingReply && !sent.isEmpty() ? sent.lastEntry().getValue() : confirmed;
+    Timestamp latest =
+        awaitingReply && !unconfirmed.isEmpty()
+            ? unconfirmed.lastEntry().getValue()
+            : confirmedSendTime;
     long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
     boolean stuck = since(latest).toNanos() > record.ttl().toNanos() / 4;
     if (!awaitingReply || stuck) {
       // Requests that were lost must not fill the window until they time out.
-      session.renewals.release(this);
+      session.renewals.freeSlot(this);
     }
     session.renewals.submit(this, latest.nanos() + safeNanos, requested);
   }
 
-  /** Returns whether a renewal that came due should still be sent. */
+  /** Returns whether a renewal that is due or requested should still be sent. */
   boolean isWanted() {
-    return !over && validity.ended() == null && (automatic || requested);
+    return !stopped && validity.ended() == null && (automatic || requested);
   }
 
   /** Sends a renewal. Only the window calls this. */
   void send() {
     var now = Timestamp.now(session.clock);
-    sent.values().removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
-    overdue = false;
+    unconfirmed
+        .values()
+        .removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
+    due = false;
     requested = false;
     awaitingReply = true;
-    long number = ++renewals;
-    sent.put(number, now);
-    schedule(pause(now));
+    long number = ++lastSent;
+    unconfirmed.put(number, now);
+    schedule(untilNext(now));
     var value = record.value();
     long expected = revision;
     lastExpected = expected;
@@ -220,41 +241,47 @@ final class LeaseRenewal {
         bucket ->
             bucket.updateAsync(
                 record.key(), value, revision, record.options(number, creationRevision)),
-        newRevision -> {
-          Duration took = since(now);
-          session.events.renewed(true, took);
-          session.renewals.recordRoundTrip(took.toNanos());
-          boolean outdatesLater = number < renewals && newRevision > revision;
-          renewed(number, newRevision);
-          answered(number);
-          if (outdatesLater) {
-            // The later renewals expect the old revision, so their replies are not worth awaiting.
-            awaitingReply = false;
-            renewIfAutomatic();
-          }
-          renewIfRequested();
-        },
-        error -> {
-          session.events.renewed(false, since(now));
-          if (!over && isRefusal(error)) {
-            record.refused(value, error);
-          }
-          if (number == renewals) {
-            // The failure determines when to retry.
-            session.renewals.withdraw(this);
-          }
-          answered(number);
-          // If a later renewal expects a newer revision, its reply makes a read unnecessary.
-          if (!(error instanceof WrongRevisionException && expected < lastExpected)) {
-            failed(error);
-          }
-        });
+        newRevision -> onReply(number, now, newRevision),
+        error -> onError(number, now, value, expected, error));
   }
 
-  private void answered(long number) {
-    if (number == renewals) {
+  private void onReply(long number, Timestamp sendTime, long newRevision) {
+    Duration took = since(sendTime);
+    session.events.renewed(true, took);
+    session.renewals.recordRoundTrip(took.toNanos());
+    boolean outdatesLater = number < lastSent && newRevision > revision;
+    confirm(number, newRevision);
+    endWaitFor(number);
+    if (outdatesLater) {
+      // The later renewals expect the old revision, so their replies are not worth awaiting.
       awaitingReply = false;
-      session.renewals.release(this);
+      markDue();
+    }
+    enqueueIfRequested();
+  }
+
+  private void onError(
+      long number, Timestamp sendTime, Bytes value, long expected, Throwable error) {
+    session.events.renewed(false, since(sendTime));
+    if (!stopped && isRefusal(error)) {
+      record.refused(value, error);
+    }
+    if (number == lastSent) {
+      // The failure determines when to retry.
+      session.renewals.withdraw(this);
+    }
+    endWaitFor(number);
+    // If a later renewal expects a newer revision, its reply makes a read unnecessary.
+    if (!(error instanceof WrongRevisionException && expected < lastExpected)) {
+      retryOrEnd(error);
+    }
+  }
+
+  /** Frees the lease's slot in the window, unless a later renewal has taken it over. */
+  private void endWaitFor(long number) {
+    if (number == lastSent) {
+      awaitingReply = false;
+      session.renewals.freeSlot(this);
       session.renewals.sendWaiting();
     }
   }
@@ -266,28 +293,28 @@ final class LeaseRenewal {
         && !(error instanceof NotFoundException);
   }
 
-  private Duration since(Timestamp moment) {
-    return Duration.ofNanos(session.clock.nanos() - moment.nanos());
-  }
-
-  private void renewed(long number, long newRevision) {
+  /**
+   * Records that the store has applied a renewal. After the local deadline, that extends nothing.
+   */
+  private void confirm(long number, long newRevision) {
     revision = Math.max(revision, newRevision);
-    var first = sent.get(number);
-    sent.headMap(number, true).clear();
-    if (over || first == null || !validity.confirm(first)) {
+    var sendTime = unconfirmed.get(number);
+    unconfirmed.headMap(number, true).clear();
+    if (stopped || sendTime == null || !validity.confirm(sendTime)) {
       return;
     }
-    confirmed = first;
+    confirmedSendTime = sendTime;
     lastConfirmed = number;
     backoff = session.backoff(record.ttl());
     onConfirmed.run();
   }
 
-  private void failed(Throwable error) {
-    if (over) {
+  private void retryOrEnd(Throwable error) {
+    if (stopped) {
       return;
     }
     if (error instanceof WrongRevisionException) {
+      // Either another renewal was applied without its reply arriving first, or the lease is gone.
       verify();
     } else if (error instanceof NotFoundException) {
       // The bucket is gone, and every lease with it.
@@ -300,13 +327,15 @@ final class LeaseRenewal {
 
   /** Reads the lease to find its last applied renewal, or that it has ended. */
   void verify() {
-    if (!over) {
-      session.requestUrgent(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
+    if (!stopped) {
+      session.requestUrgent(
+          bucket -> bucket.getAsync(record.key()), this::onLeaseRead, this::retryOrEnd);
     }
   }
 
-  private void verified(Optional<Entry> found) {
+  private void onLeaseRead(Optional<Entry> found) {
     if (found.isEmpty()) {
+      // The lease is lost. Its history only tells whether it expired or was deleted.
       session.requestUrgent(
           bucket -> bucket.historyAsync(record.key()),
           history -> validity.end(LeaseRecord.reasonIn(history.items())),
@@ -324,8 +353,25 @@ final class LeaseRenewal {
       validity.end(new LossReason.Expired());
       return;
     }
-    renewed(number, found.get().revision());
-    schedule(sent.isEmpty() ? pause(Timestamp.now(session.clock)) : backoff.next());
-    renewIfRequested();
+    confirm(number, found.get().revision());
+    schedule(unconfirmed.isEmpty() ? untilNext(Timestamp.now(session.clock)) : backoff.next());
+    enqueueIfRequested();
+  }
+
+  private void schedule(Duration delay) {
+    timer.cancel();
+    dueNanos = session.clock.nanos() + delay.toNanos();
+    timer = session.afterRepeatable(delay, this::markDue);
+  }
+
+  /** Returns the time until a third of the TTL after {@code from}, with a jitter of 10%. */
+  private Duration untilNext(Timestamp from) {
+    double third = record.ttl().toNanos() / 3.0;
+    double jittered = third * (0.9 + 0.2 * session.options.random().nextDouble());
+    return Duration.ofNanos((long) jittered - (session.clock.nanos() - from.nanos()));
+  }
+
+  private Duration since(Timestamp moment) {
+    return Duration.ofNanos(session.clock.nanos() - moment.nanos());
   }
 }

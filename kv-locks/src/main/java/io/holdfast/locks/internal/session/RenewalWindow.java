@@ -22,7 +22,7 @@ final class RenewalWindow {
   /** Fills a server's batches, yet takes a slow store less than a retry interval to answer. */
   private static final int SIZE = 512;
 
-  /** A place in the queue. The number separates equal deadlines. */
+  /** The sort key of a waiting renewal. The number separates equal deadlines. */
   private record Turn(long deadlineNanos, long number) implements Comparable<Turn> {
     @Override
     public int compareTo(Turn other) {
@@ -78,8 +78,11 @@ final class RenewalWindow {
     }
   }
 
-  /** Frees a lease's room. {@link #sendWaiting} or {@link #submit} must follow. */
-  void release(LeaseRenewal lease) {
+  /**
+   * Stops counting a lease's renewal as unanswered. {@link #sendWaiting} or {@link #submit} must
+   * follow.
+   */
+  void freeSlot(LeaseRenewal lease) {
     unanswered.remove(lease);
   }
 
@@ -100,7 +103,10 @@ final class RenewalWindow {
     }
   }
 
-  /** Prefers leases that can still be renewed in time, or else each renewal would just miss. */
+  /**
+   * Prefers leases that can still be renewed in time, or else each renewal would arrive just too
+   * late.
+   */
   private LeaseRenewal takeMostUrgent() {
     var inTime = waiting.ceilingEntry(new Turn(clock.nanos() + roundTripNanos * 5 / 4, 0));
     var next = inTime == null ? waiting.firstEntry() : inTime;

@@ -290,7 +290,7 @@ public final class SessionLease {
             margin,
             firstSent,
             () -> session.postUrgent(this::onValidityEnded),
-            () -> renewal().inDoubt());
+            () -> renewal().onSuspend());
     renewal = new LeaseRenewal(session, record, begun, firstSent, revision, this::onRenewed);
     ref = instance;
     validity = begun;
@@ -301,7 +301,7 @@ public final class SessionLease {
       return;
     }
     phase = Phase.LIVE;
-    renewal.begin();
+    renewal.start();
     watchDeadline();
     session.ready(this);
     var ready = List.copyOf(pending);
@@ -323,18 +323,18 @@ public final class SessionLease {
     renewal().setAutomatic(enabled);
   }
 
-  /** Sends a renewal now, unless one has just been sent. */
-  public void renewNow() {
-    renewal().renewNow();
+  /** Renews ahead of time if the lease is kept alive, unless a renewal has just been sent. */
+  public void renewEarly() {
+    renewal().renewEarly();
   }
 
   /** Requests a renewal with the key's current value and returns its sequence number. */
-  public long forceRenewal() {
-    return renewal().forceRenewal();
+  public long requestRenewal() {
+    return renewal().requestRenewal();
   }
 
   /** Returns the sequence number of the last confirmed renewal. */
-  public long lastRenewal() {
+  public long lastConfirmedRenewal() {
     return renewal().lastConfirmed();
   }
 
@@ -378,7 +378,7 @@ public final class SessionLease {
     }
     long pause = left - atRiskNanos;
     if (atRisk) {
-      renewNow();
+      renewEarly();
       pause = Math.min(left, atRiskNanos / 3);
     }
     deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
@@ -395,7 +395,7 @@ public final class SessionLease {
     }
     // Renews at once if the wall clock has stepped.
     var unused = validity.remaining();
-    renewal().renewIfOverdue();
+    renewal().checkTimer();
     if (!atRisk && renewal().isAutomatic() && validity.nanosLeft() <= atRiskNanos()) {
       watchDeadline();
     }
@@ -445,7 +445,7 @@ public final class SessionLease {
     if (reason == null) {
       throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
     }
-    renewal().end();
+    renewal().stop();
     deadlineTimer.cancel();
     session.forget(this);
     if (ticketWatch != null) {

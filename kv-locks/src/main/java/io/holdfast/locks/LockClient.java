@@ -183,7 +183,7 @@ final class LockClient implements Locks, ClosingClient {
 
   @Override
   public Optional<Throwable> storeFailure() {
-    return session.reachability();
+    return session.storeFailure();
   }
 
   @Deprecated(since = "0.3.0")

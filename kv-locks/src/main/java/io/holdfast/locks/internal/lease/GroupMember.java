@@ -114,7 +114,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
             ? new PlainRecord(
                 key, session.newId(), member.value(), session.options, session.marksExpiry())
             : client.newRecord(session.options.leaseTtl(), Purpose.MEMBER);
-    SessionLease lease = session.lease(record);
+    SessionLease lease = session.createLease(record);
     current = lease;
     lease.whenReady(
         () -> {

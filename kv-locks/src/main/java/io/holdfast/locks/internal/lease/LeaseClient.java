@@ -96,7 +96,7 @@ public final class LeaseClient implements Leases {
       fail(result, closedError());
       return;
     }
-    var lease = session.lease(newRecord(ttl, Purpose.LEASE));
+    var lease = session.createLease(newRecord(ttl, Purpose.LEASE));
     lease.whenReady(
         () -> {
           // The TTL counts from the first request, so an outage can use it up.

@@ -119,7 +119,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
             session.options,
             session.marksExpiry());
     record.replacing(copy == null ? 0 : copy.lockMarker());
-    var lease = session.lease(record);
+    var lease = session.createLease(record);
     lock = lease;
     var taken = new Taken(session, keys, record, lease);
     lease.whenReady(() -> confirm(taken), listener::retrying, this::notTaken);
@@ -245,7 +245,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
             Bytes.EMPTY,
             session.options,
             session.marksExpiry());
-    var lease = session.lease(record);
+    var lease = session.createLease(record);
     ticket = lease;
     lease.whenReady(
         () -> {

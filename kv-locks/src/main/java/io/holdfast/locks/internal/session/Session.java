@@ -52,11 +52,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a
- * serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
+ * What all operations of one lock client share: the mailbox, the leases, and the way to the bucket.
  *
- * <p>After an error in any task, a ticket or lock may be left in the store with nobody to remove
- * it. The session then ends its leases, fails its calls and starts afresh.
+ * <p>The <em>mailbox</em> is a serial executor whose tasks must not block. Requests, leases and
+ * queue state are confined to it, and so need no locks. There are three ways into it: {@link #post}
+ * uses another thread, {@link #run} the calling thread if it can, and {@link #after} a timer. Each
+ * has an <em>urgent</em> form that passes any backlog, so that load cannot delay a renewal or a
+ * release. The application's code may block, and therefore runs {@linkplain #runOutside outside}.
+ *
+ * <p>Code in the mailbox reaches the store through {@link #request}. Other threads start an
+ * operation with {@link #call}, {@link #update} or {@link #requestAsync}.
+ *
+ * <p>After an {@link Error} in any task, a ticket or lock may be left in the store with nobody to
+ * remove it. The session then ends its leases, fails its calls and starts afresh ({@link
+ * #recover}).
  */
 public final class Session implements Supervisor.Client {
   /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
@@ -67,21 +76,29 @@ public final class Session implements Supervisor.Client {
   public final LocksOptions options;
   public final Scheduler scheduler;
   public final Clock clock;
-  public final LockListener events;
   public final CallerContext context;
+
+  /** The safety margin of a lease with the configured TTL; see {@link #margin(Duration)}. */
   public final Duration margin;
-  public final CallRegistry calls = new CallRegistry();
-  public final BusyLocks busy = new BusyLocks();
-  public final ForeignEntries foreign = new ForeignEntries(this);
+
+  // Where the client reports to: its meters, the application's listeners and the log.
+  public final LockListener events;
   public final LeaseStatusReporter reports;
+  public final ForeignEntries foreign = new ForeignEntries(this);
+  final LateRenewalWarning lateWarning;
+
+  // The unfinished calls and their futures, which must fail if the client closes.
+  public final CallRegistry calls = new CallRegistry();
   public final PendingFutures futures = new PendingFutures();
+
+  // What recent replies have shown about locks, which saves requests.
+  public final BusyLocks busy = new BusyLocks();
   public final RecentContention contention = new RecentContention();
 
-  // Replaced after an error, which may have leaked their permits and turns.
+  // Not final: recover replaces them, because an error may have leaked their permits and turns.
   public volatile LocalQueues latchWaiters = new LocalQueues();
   public volatile RequestWindows windows;
   public volatile TicketRemovals removals = new TicketRemovals(this);
-
   public volatile Cleanups cleanups = new Cleanups();
 
   /** Whether a lease with holds is left to expire after an error, instead of being deleted. */
@@ -89,17 +106,18 @@ public final class Session implements Supervisor.Client {
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
-  final LateRenewalWarning lateWarning;
-  private final KeyValueStore store;
 
+  private final KeyValueStore store;
   private final Supervisor supervisor;
   private final Mailbox mailbox;
   private final Executor outside;
   private final SessionRequests requests;
   private volatile Consumer<LossReason> onRecovery = reason -> {};
-  private @Nullable SessionLease lease;
 
-  /** Leases that have not been deleted from the store yet. */
+  /** The lease that owns the client's locks and tickets, or null until one is needed again. */
+  private @Nullable SessionLease sharedLease;
+
+  /** All leases that have not been removed from the store yet, including the shared one. */
   private final Set<SessionLease> leases = new LinkedHashSet<>();
 
   /** Timers to cancel on close. */
@@ -109,7 +127,6 @@ public final class Session implements Supervisor.Client {
 
   public Session(KeyValueStore store, LocksOptions options) {
     this.store = store;
-
     this.options = options;
     this.windows = new RequestWindows(options, this::failed);
     this.supervisor =
@@ -153,8 +170,9 @@ public final class Session implements Supervisor.Client {
     var reason = new LossReason.Forced("its own client after " + Printable.text(cause));
     var ending = List.copyOf(leases);
     Runnable abandonRequests = requests.reset();
+    // First, so that no hold counts as held while the rest is rebuilt.
     ending.forEach(each -> each.beginAbort(reason));
-    lease = null;
+    sharedLease = null;
     latchWaiters = new LocalQueues();
     windows = new RequestWindows(options, this::failed);
     removals = new TicketRemovals(this);
@@ -308,20 +326,18 @@ public final class Session implements Supervisor.Client {
     return requester.newId(options.random());
   }
 
-  /** Returns the current lease, creating one if necessary. */
+  /**
+   * Returns the shared lease. The first call, and the first after it has ended, creates a new one.
+   */
   public SessionLease lease() {
-    if (lease == null) {
-      lease = begin(LeaseRecord.ofSession(LockKeys.lease(newId()), options));
+    if (sharedLease == null) {
+      sharedLease = createLease(LeaseRecord.ofSession(LockKeys.lease(newId()), options));
     }
-    return lease;
+    return sharedLease;
   }
 
-  /** Creates a lease that is separate from the session's own. */
-  public SessionLease lease(LeasedKey key) {
-    return begin(key);
-  }
-
-  private SessionLease begin(LeasedKey key) {
+  /** Starts creating a further lease, as for a group member or a lock on plain NATS. */
+  public SessionLease createLease(LeasedKey key) {
     var begun = new SessionLease(this, key);
     leases.add(begun);
     var unused = begun.gone().thenAccept(alive -> leases.remove(begun));
@@ -329,16 +345,16 @@ public final class Session implements Supervisor.Client {
     return begun;
   }
 
-  /** Starts reporting a newly created lease if it is the session's own. */
-  void ready(SessionLease begun) {
-    if (lease == begun) {
+  /** Starts reporting the status of a new lease if it is the shared one. */
+  void onLeaseCreated(SessionLease begun) {
+    if (sharedLease == begun) {
       reports.follow(begun);
     }
   }
 
-  void forget(SessionLease ended) {
-    if (lease == ended) {
-      lease = null;
+  void onLeaseEnded(SessionLease ended) {
+    if (sharedLease == ended) {
+      sharedLease = null;
     }
   }
 
@@ -493,6 +509,7 @@ public final class Session implements Supervisor.Client {
     return new ReopeningWatch(supervisor, this::bucket, keys, retry(problem), listener);
   }
 
+  /** Creates a retry policy whose warnings start with {@code problem}. */
   public Retry retry(String problem) {
     return new Retry(problem, clock, this::backoff);
   }
@@ -508,14 +525,15 @@ public final class Session implements Supervisor.Client {
     return opened;
   }
 
-  /** Returns {@code lastError}, or an error if the store has stopped responding, or null. */
+  /**
+   * Explains the timeout of a call that has had a reply. Returns {@code lastError} if there is one,
+   * or an error if the store has stopped responding, or null if the call was merely kept waiting.
+   */
   public @Nullable Throwable storeError(@Nullable Throwable lastError) {
     return lastError == null ? requests.reachability.overdueError() : lastError;
   }
 
-  /**
-   * Like {@link #storeError}, for a call that the store has not answered at all in {@code waited}.
-   */
+  /** Explains the timeout of a call that the store has not answered at all in {@code waited}. */
   public Throwable unanswered(@Nullable Throwable lastError, Duration waited) {
     Throwable known = storeError(lastError);
     return known != null
@@ -526,8 +544,10 @@ public final class Session implements Supervisor.Client {
                 + "; it is slow or overloaded, retry later");
   }
 
-  /** See {@link Locks#storeFailure}. Thread-safe. */
-  public Optional<Throwable> reachability() {
+  /**
+   * Returns why the store cannot be used now, if so; see {@link Locks#storeFailure}. Thread-safe.
+   */
+  public Optional<Throwable> storeFailure() {
     Error failure = supervisor.failure();
     return failure == null
         ? requests.reachability.reason()

@@ -303,7 +303,7 @@ public final class SessionLease {
     phase = Phase.LIVE;
     renewal.start();
     watchDeadline();
-    session.ready(this);
+    session.onLeaseCreated(this);
     var ready = List.copyOf(pending);
     pending.clear();
     ready.forEach(each -> each.ready.run());
@@ -311,7 +311,7 @@ public final class SessionLease {
 
   private void failCreation(Throwable error) {
     phase = Phase.OVER;
-    session.forget(this);
+    session.onLeaseEnded(this);
     removal.gone.complete(false);
     var failed = List.copyOf(pending);
     pending.clear();
@@ -447,7 +447,7 @@ public final class SessionLease {
     }
     renewal().stop();
     deadlineTimer.cancel();
-    session.forget(this);
+    session.onLeaseEnded(this);
     if (ticketWatch != null) {
       ticketWatch.close();
     }

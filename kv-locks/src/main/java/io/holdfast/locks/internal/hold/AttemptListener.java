@@ -6,8 +6,9 @@ public interface AttemptListener extends Caller {
   void restart();
 
   /**
-   * Called when the attempt is sealed and finds that the lock was free or changed hands. The
-   * caller's wait then failed because of the queue, not because of one long hold.
+   * Reports a <em>miss</em>: the read after the attempt was sealed shows that the lock is available
+   * or has changed hands. The caller's wait then failed because of the queue, not because of one
+   * long hold.
    */
   default void missed() {}
 

@@ -13,40 +13,50 @@ import org.jspecify.annotations.Nullable;
  * The callers of one client that request one lock in the same way, oldest first; see "Overload" in
  * {@code docs/contributing/lock-protocol.md}. Confined to the session's mailbox.
  *
- * <p>Normally each caller has its own ticket. In an overload the callers share the tickets, of
- * which there are at least one and at most as many as callers. Either way a waiting caller has a
- * ticket working for it, and a grant finds a caller.
+ * <p>Normally each caller has its own {@link AcquireLoop}, and thus its own ticket in the store.
+ * That fails if the store's queue takes longer to serve than callers wait: each ticket reaches the
+ * head just as its caller gives up, and the grant is wasted. The sign of this <em>overload</em> is
+ * a <em>miss</em>: the oldest caller gives up although the lock is available or has changed hands.
+ *
+ * <p>After a few misses the callers share the loops, so that a ticket keeps its position when a
+ * caller leaves. There is then at least one loop, and at most one per caller. Either way a waiting
+ * caller has a loop working for it, and a grant finds a caller.
  */
 final class CallerQueue {
-  /** How often the oldest caller must miss the lock before it counts as overloaded. */
-  private static final int MISSES = 3;
+  /** How often the oldest caller must miss the lock before the callers share their loops. */
+  private static final int MISSES_FOR_OVERLOAD = 3;
 
   /** Enough to keep the store's queue filled while granted tickets are being replaced. */
-  private static final int SHARED_TICKETS = 4;
+  private static final int SHARED_LOOPS = 4;
 
   /** An overload is over when the oldest caller has not given up for this long. */
   private static final long RECOVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Admission admission;
-  private final Acquisition.Request first;
+  private final Acquisition.Request firstRequest;
   private final Consumer<CallerQueue> onEmpty;
   private final Set<Entry> callers = new LinkedHashSet<>();
 
   /** The callers that wait for the acquire window, and know nothing about the lock yet. */
   private final Set<Entry> unsent = new LinkedHashSet<>();
 
+  /** The misses since the queue last {@linkplain #hasRecovered recovered}. */
   private int misses;
-  private long lastGaveUp;
 
-  /** How long the last caller that gave up as the oldest had waited, and its timeout. */
-  private long lastWait;
+  /** When the oldest caller last missed the lock or, in an overload, gave up for any reason. */
+  private long lastGiveUpNanos;
 
-  private long lastTimeout;
-  private @Nullable SharedTickets shared;
+  // How long the last caller that gave up as the oldest had waited, and its timeout.
+  private long lastWaitNanos;
+  private long lastTimeoutNanos;
 
-  CallerQueue(Admission admission, Acquisition.Request first, Consumer<CallerQueue> onEmpty) {
+  /** Null until an overload begins. */
+  private @Nullable SharedLoops shared;
+
+  CallerQueue(
+      Admission admission, Acquisition.Request firstRequest, Consumer<CallerQueue> onEmpty) {
     this.admission = admission;
-    this.first = first;
+    this.firstRequest = firstRequest;
     this.onEmpty = onEmpty;
   }
 
@@ -54,23 +64,24 @@ final class CallerQueue {
     var entry = new Entry(request, caller);
     callers.add(entry);
     if (shared == null) {
-      entry.own.start();
-      if (entry.own.isUnsent()) {
+      entry.ownLoop.start();
+      if (entry.ownLoop.isUnsent()) {
         unsent.add(entry);
       }
     } else {
       shared.refill();
+      // The overload shows that the lock is contended, so the caller needs no reply of its own.
       caller.queued();
     }
     return entry;
   }
 
   /**
-   * Returns whether an overload has just ended. The present callers then get a ticket each, and
-   * later ones need a new queue.
+   * Returns whether an overload has just ended. The present callers then get a loop each, and later
+   * ones need a new queue.
    */
   boolean retireIfRecovered() {
-    if (shared == null || !isCalm()) {
+    if (shared == null || !hasRecovered()) {
       return false;
     }
     shared.limit = Integer.MAX_VALUE;
@@ -78,16 +89,17 @@ final class CallerQueue {
     return true;
   }
 
-  private boolean isCalm() {
-    return nanos() - lastGaveUp > RECOVERY_NANOS;
+  private boolean hasRecovered() {
+    return nanos() - lastGiveUpNanos > RECOVERY_NANOS;
   }
 
-  private void missed() {
-    misses = isCalm() ? 1 : misses + 1;
-    lastGaveUp = nanos();
-    var anonymous = first.anonymous();
-    if (misses >= MISSES && shared == null && anonymous != null) {
-      shared = new SharedTickets(anonymous);
+  private void onMiss() {
+    misses = hasRecovered() ? 1 : misses + 1;
+    lastGiveUpNanos = nanos();
+    // A shared ticket must not name the thread of one caller.
+    var anonymous = firstRequest.anonymous();
+    if (misses >= MISSES_FOR_OVERLOAD && shared == null && anonymous != null) {
+      shared = new SharedLoops(anonymous);
       unsent.clear();
       List.copyOf(callers).forEach(entry -> entry.caller.queued());
     }
@@ -110,15 +122,15 @@ final class CallerQueue {
     return entry.caller;
   }
 
-  /** One caller, and the owner of its ticket until the tickets are shared. */
-  private final class Entry implements Admission.Place, Ticket.Owner {
+  /** One caller, and the owner of its loop until the loops are shared. */
+  private final class Entry implements Admission.Place, AcquireLoop.Owner {
     final Caller caller;
-    final Ticket own;
-    private final long entered = nanos();
+    final AcquireLoop ownLoop;
+    private final long enteredNanos = nanos();
 
     Entry(Acquisition.Request request, Caller caller) {
       this.caller = caller;
-      this.own = new Ticket(admission, request, this);
+      this.ownLoop = new AcquireLoop(admission, request, this);
     }
 
     @Override
@@ -128,23 +140,31 @@ final class CallerQueue {
       }
       boolean wasOldest = oldest() == this;
       if (wasOldest) {
-        lastWait = nanos() - entered;
-        lastTimeout = caller.timeoutNanos();
+        lastWaitNanos = nanos() - enteredNanos;
+        lastTimeoutNanos = caller.timeoutNanos();
       }
       remove(this);
       if (shared == null) {
-        own.cancel(wasOldest ? CallerQueue.this::missed : () -> {});
+        ownLoop.cancel(wasOldest ? CallerQueue.this::onMiss : () -> {});
       } else {
-        lastGaveUp = wasOldest ? nanos() : lastGaveUp;
+        lastGiveUpNanos = wasOldest ? nanos() : lastGiveUpNanos;
         shared.trim();
       }
     }
 
-    /** Returns whether the caller has left, or resembles the last one that did. */
-    boolean isLeaving(long now) {
-      return caller.hasLeft()
-          || (Math.abs(now - entered - lastWait) < lastWait / 4
-              && caller.timeoutNanos() / 2 < lastTimeout);
+    /**
+     * Guesses whether a grant would be wasted on this caller. Its timeout does not tell, because
+     * callers also give up by cancelling. But callers of one lock tend to be alike, so this one
+     * probably leaves after about the same wait as the last, unless its timeout is much longer. A
+     * wrong guess changes only who is served next.
+     */
+    boolean isAboutToLeave(long now) {
+      if (caller.hasLeft()) {
+        return true;
+      }
+      long waitedNanos = now - enteredNanos;
+      boolean similarWait = Math.abs(waitedNanos - lastWaitNanos) < lastWaitNanos / 4;
+      return similarWait && caller.timeoutNanos() / 2 < lastTimeoutNanos;
     }
 
     @Override
@@ -163,29 +183,30 @@ final class CallerQueue {
     @Override
     public void queued() {
       caller.queued();
+      // The reply holds for the callers that have sent nothing yet too.
       var behind = List.copyOf(unsent);
       unsent.clear();
       behind.forEach(entry -> entry.caller.queued());
     }
 
     @Override
-    public Caller ended(Ticket ticket, boolean granted) {
+    public Caller ended(AcquireLoop loop, boolean granted) {
       return remove(this);
     }
   }
 
-  /** The tickets of an overloaded queue, oldest first. */
-  private final class SharedTickets implements Ticket.Owner {
+  /** The loops of an overloaded queue, oldest first. */
+  private final class SharedLoops implements AcquireLoop.Owner {
     private final Acquisition.Request anonymous;
-    private final Deque<Ticket> tickets = new ArrayDeque<>();
-    int limit = SHARED_TICKETS;
+    private final Deque<AcquireLoop> loops = new ArrayDeque<>();
+    int limit = SHARED_LOOPS;
 
-    /** Takes over the callers' tickets, which keep their positions in the store. */
-    SharedTickets(Acquisition.Request anonymous) {
+    /** Takes over the callers' loops, whose tickets keep their positions in the store. */
+    SharedLoops(Acquisition.Request anonymous) {
       this.anonymous = anonymous;
       for (Entry entry : callers) {
-        entry.own.passTo(this);
-        tickets.add(entry.own);
+        entry.ownLoop.passTo(this);
+        loops.add(entry.ownLoop);
       }
     }
 
@@ -194,34 +215,34 @@ final class CallerQueue {
     }
 
     void refill() {
-      while (tickets.size() < wanted()) {
-        var ticket = new Ticket(admission, anonymous, this);
-        tickets.add(ticket);
-        ticket.start();
+      while (loops.size() < wanted()) {
+        var loop = new AcquireLoop(admission, anonymous, this);
+        loops.add(loop);
+        loop.start();
       }
     }
 
-    /** Cancels the newest ticket, so that the head of the store's queue stays in place. */
+    /** Cancels the newest loop, so that the head of the store's queue stays in place. */
     void trim() {
-      if (tickets.size() > wanted()) {
-        tickets.removeLast().cancel(() -> {});
+      if (loops.size() > wanted()) {
+        loops.removeLast().cancel(() -> {});
       }
     }
 
     @Override
-    public Caller ended(Ticket ticket, boolean granted) {
-      tickets.remove(ticket);
-      Caller caller = remove(granted ? next() : oldest());
+    public Caller ended(AcquireLoop loop, boolean granted) {
+      loops.remove(loop);
+      Caller caller = remove(granted ? nextHolder() : oldest());
       refill();
       return caller;
     }
 
     /** Returns the oldest caller that will stay to use the lock, or else the newest. */
-    private Entry next() {
+    private Entry nextHolder() {
       long now = nanos();
       var each = callers.iterator();
       Entry entry = each.next();
-      while (each.hasNext() && entry.isLeaving(now)) {
+      while (each.hasNext() && entry.isAboutToLeave(now)) {
         entry = each.next();
       }
       return entry;

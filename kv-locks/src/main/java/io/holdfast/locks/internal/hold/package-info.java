@@ -8,8 +8,8 @@
  *   <li>{@code session.WaitingCall}, its superclass, with the timeout and cancellation;
  *   <li>{@code Admission}, which has all waiting callers of the client;
  *   <li>{@code CallerQueue}, the callers of one lock, who share tickets in an overload;
- *   <li>{@code Ticket}, the client's claim to one grant, not the stored ticket of the glossary;
- *   <li>{@code mutex.MutexRequest}, which creates each attempt of that claim;
+ *   <li>{@code AcquireLoop}, which makes attempts until one is granted;
+ *   <li>{@code mutex.MutexRequest}, which creates each attempt;
  *   <li>{@code LeasedAttempt}, which waits for the session's lease;
  *   <li>{@code mutex.MutexAttempt}, which takes the lock, or stores a ticket and waits;
  *   <li>{@code QueuedAttempt}, its superclass, which cancels and cleans up;

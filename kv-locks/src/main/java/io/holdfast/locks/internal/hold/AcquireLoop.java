@@ -8,25 +8,26 @@ import io.holdfast.locks.internal.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claim to one grant. It makes consecutive attempts, each through the acquire window, until one
- * ends for good or the claim is cancelled. Confined to the session's mailbox.
+ * Makes consecutive attempts to obtain one grant, each through the acquire window, until one ends
+ * for good or the loop is cancelled. An attempt that has to wait writes a ticket, so a loop stands
+ * for one position in the store's queue. Confined to the session's mailbox.
  */
-final class Ticket implements AttemptListener {
-  /** Decides for whom a ticket works. */
+final class AcquireLoop implements AttemptListener {
+  /** Decides for whom a loop works. */
   interface Owner {
-    /** Returns the caller that has this ticket to itself, or null. */
+    /** Returns the caller that has this loop to itself, or null. */
     default @Nullable Caller caller() {
       return null;
     }
 
-    /** Called before each attempt. It may cancel the ticket. */
+    /** Called before each attempt. It may cancel the loop. */
     default void sending() {}
 
     /** See {@link Caller#queued}. */
     default void queued() {}
 
-    /** Removes the ticket and a caller, and returns that caller, which receives the outcome. */
-    Caller ended(Ticket ticket, boolean granted);
+    /** Removes the loop and a caller, and returns that caller, which receives the outcome. */
+    Caller ended(AcquireLoop loop, boolean granted);
   }
 
   private enum Phase {
@@ -34,6 +35,7 @@ final class Ticket implements AttemptListener {
     UNSENT,
     /** Occupies the window until the store answers. */
     SENT,
+    /** Waits in the store's queue, outside the window. */
     QUEUED,
     OVER
   }
@@ -45,12 +47,12 @@ final class Ticket implements AttemptListener {
   private Owner owner;
   private Phase phase = Phase.UNSENT;
   private @Nullable AcquireAttempt attempt;
-  private FairLimiter.@Nullable Permit window;
+  private FairLimiter.@Nullable Permit permit;
   private long sentNanos;
   private Scheduler.Cancellation pause = () -> {};
   private Runnable onMiss = () -> {};
 
-  Ticket(Admission admission, Acquisition.Request request, Owner owner) {
+  AcquireLoop(Admission admission, Acquisition.Request request, Owner owner) {
     this.session = admission.session;
     this.backlog = admission.backlog;
     this.request = request;
@@ -68,12 +70,12 @@ final class Ticket implements AttemptListener {
 
   void start() {
     if (isUnsent()) {
-      window = session.windows.acquires().submit(request.name(), this::send);
+      permit = session.windows.acquires().submit(request.name(), this::send);
     }
   }
 
-  private void send(FairLimiter.Permit permit) {
-    window = permit;
+  private void send(FairLimiter.Permit admitted) {
+    permit = admitted;
     owner.sending();
     if (isUnsent()) {
       phase = Phase.SENT;
@@ -83,7 +85,10 @@ final class Ticket implements AttemptListener {
     }
   }
 
-  /** Ends the claim. {@code missed} runs later if the lock was not merely held all the time. */
+  /**
+   * Ends the loop. {@code missed} runs later if this was a {@linkplain AttemptListener#missed
+   * miss}.
+   */
   void cancel(Runnable missed) {
     phase = Phase.OVER;
     onMiss = missed;
@@ -97,10 +102,10 @@ final class Ticket implements AttemptListener {
   }
 
   private void leaveWindow() {
-    if (window != null) {
+    if (permit != null) {
       // Queued behind the current step, so that the next attempt does not start in its middle.
-      session.run(window::release);
-      window = null;
+      session.run(permit::release);
+      permit = null;
     }
   }
 

@@ -1,7 +1,7 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.internal.hold.HoldClock;
 import io.holdfast.locks.internal.hold.HoldPhase;
-import io.holdfast.locks.internal.hold.HoldSpan;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.session.LeaseValidity;
 import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
@@ -31,7 +31,7 @@ public class TwoReleasesTest {
               new Timestamp(0, 0),
               () -> {},
               () -> {}),
-          new HoldSpan(new TestClock(), HoldTimes.ANY));
+          new HoldClock(new TestClock(), HoldTimes.ANY));
 
   @Actor
   public void first(ZZ_Result result) {

@@ -33,7 +33,7 @@ public class ReleaseAgainstLossTest {
           () -> {},
           () -> {});
   private final HoldPhase phase =
-      new HoldPhase(validity, new HoldSpan(new TestClock(), HoldTimes.ANY));
+      new HoldPhase(validity, new HoldClock(new TestClock(), HoldTimes.ANY));
 
   @Actor
   public void release(ZZL_Result result) {

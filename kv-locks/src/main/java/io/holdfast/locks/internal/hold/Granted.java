@@ -15,5 +15,5 @@ public interface Granted {
   String id();
 
   /** Returns the entry that was written with {@code token} at {@code revision}. */
-  HoldEntry entry(FencingToken token, long revision, HoldSpan span);
+  HoldEntry entry(FencingToken token, long revision, HoldClock holdClock);
 }

@@ -35,8 +35,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase},
- * {@link LeaseValidity} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
+ * The handle of any granted lock or permit. A hold ends once, with the first of these:
+ *
+ * <ul>
+ *   <li>Its holder releases it.
+ *   <li>Its {@link SessionLease} is lost or closed.
+ *   <li>It reaches its maximum hold time, which {@link HoldClock} measures.
+ *   <li>The {@link EvictionMonitor} finds that its entry was removed or replaced.
+ * </ul>
+ *
+ * <p>All but the first are a loss. {@link HoldPhase} decides at once, on any thread, and the
+ * mailbox then runs {@link #releaseEntry} or {@link #lost(LossReason)}.
+ *
+ * <p>State shared between threads is volatile, or in {@link HoldPhase}, {@link HoldClock}, {@link
+ * LeaseValidity} and {@link StateCallbacks}. The rest is confined to the session's mailbox.
  */
 public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
   private static final Log log = Log.of(HeldLock.class);
@@ -47,22 +59,26 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private final Session session;
   private final SessionLease lease;
   private final HoldKeys keys;
-  private final String attempt;
+  private final String attemptId;
   private final RequesterId requester;
   private final FencingToken token;
-  private final HoldSpan span;
+  private final HoldClock holdClock;
   private final HoldPhase phase;
   private final StateCallbacks callbacks;
+
+  /** The key in the store that records this hold. */
   private final HoldEntry entry;
 
-  /** Completed in the mailbox, so dependent stages must not block. */
+  /** May be completed in the mailbox, so dependent stages must not block. */
   private final CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
 
   private final RenewalWaiters renewalWaiters;
-  private LockListener.Span hold = LockListener.Span.NONE;
-  private Scheduler.Cancellation end = () -> {};
+  private LockListener.Span meterSpan = LockListener.Span.NONE;
+  private Scheduler.Cancellation maximumTimer = () -> {};
   private boolean lossPublished;
   private volatile @Nullable LossRecord loss;
+
+  /** See {@link #dismiss}. */
   private volatile boolean dismissed;
 
   private HeldLock(
@@ -76,13 +92,13 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     this.lease = granted.lease();
     this.keys = granted.keys();
     this.token = token;
-    this.span = new HoldSpan(session.clock, request.times());
+    this.holdClock = new HoldClock(session.clock, request.times());
     this.requester = request.requester();
-    this.phase = new HoldPhase(lease.validity(), span);
+    this.phase = new HoldPhase(lease.validity(), holdClock);
     this.callbacks = new StateCallbacks(keys.name(), session.scheduler, session::runOutside);
-    this.attempt = granted.id();
-    this.entry = granted.entry(token, revision, span);
-    this.renewalWaiters = new RenewalWaiters(this, lease, span);
+    this.attemptId = granted.id();
+    this.entry = granted.entry(token, revision, holdClock);
+    this.renewalWaiters = new RenewalWaiters(this, lease, holdClock);
   }
 
   /** Creates and registers the handle of a grant, and starts tracking its lease. */
@@ -94,37 +110,37 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
       long revision) {
     var held = new HeldLock(registry, granted, request, token, revision);
     registry.register(held);
-    held.track();
+    held.startTracking();
     return held;
   }
 
-  private void track() {
-    hold = session.events.holding();
+  private void startTracking() {
+    meterSpan = session.events.holding();
     // On plain NATS, each renewal already verifies ownership.
     if (!session.isPlain()) {
-      lease.evictionMonitor().add(attempt, this);
+      lease.evictionMonitor().add(attemptId, this);
     }
     lease.add(this);
-    watchTime();
+    watchMaximum();
   }
 
   /** Ends the hold at its maximum hold time, if it has one. */
-  private void watchTime() {
-    Duration left = span.left();
+  private void watchMaximum() {
+    Duration left = holdClock.left();
     if (left == null) {
       return;
     }
     // The time may run out between the two clock reads.
     if (left.isZero() || isOver()) {
-      timeUp();
+      onTimeUp();
     } else {
-      end = session.afterUrgent(left, this::watchTime);
+      maximumTimer = session.afterUrgent(left, this::watchMaximum);
     }
   }
 
   /** Returns the maximum hold time, or null if there is none. */
   public @Nullable Duration maximum() {
-    return span.longest();
+    return holdClock.longest();
   }
 
   /**
@@ -140,11 +156,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     session.postUrgent(
         () -> {
           if (!isOver()) {
-            end.cancel();
-            span.restartMaximum(checked);
-            watchTime();
+            maximumTimer.cancel();
+            holdClock.restartMaximum(checked);
+            watchMaximum();
           }
-          answer(
+          session.runOutside(
               isOver()
                   ? () -> restarted.completeExceptionally(notHeld())
                   : () -> restarted.complete(null));
@@ -153,15 +169,17 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   /** Notifies the holder, then releases the lock after the safety margin. */
-  private void timeUp() {
+  private void onTimeUp() {
     if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
       lost(lost.reason());
-      session.afterUrgent(lease.margin(), this::releaseExpired);
+      session.afterUrgent(lease.margin(), this::releaseLostEntry);
     }
   }
 
-  /** Releases the entry of a hold that has reached its maximum time. */
-  private void releaseExpired() {
+  /**
+   * Releases the entry of a hold that was lost while its lease lives, and so would keep the entry.
+   */
+  private void releaseLostEntry() {
     entry.startRelease(outcome -> {}, refused -> {});
   }
 
@@ -185,6 +203,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return requester;
   }
 
+  /** Returns the lease that owns the lock. */
   public LeaseRef owner() {
     return lease.ref();
   }
@@ -206,7 +225,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public Duration safeFor() {
-    return isOver() ? Duration.ZERO : span.atMost(lease.validity().remaining());
+    return isOver() ? Duration.ZERO : holdClock.atMost(lease.validity().remaining());
   }
 
   @Override
@@ -237,6 +256,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     callbacks.onState(session.context.around(listener));
   }
 
+  /** Adds a state listener without propagating the caller's context. */
+  public void addStateListener(Consumer<HoldState> listener) {
+    callbacks.onState(listener);
+  }
+
   @Override
   public CompletionStage<LossReason> lost() {
     return session.context.around(callbacks.lost());
@@ -261,23 +285,9 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
         "renew lock '" + name() + "'", ensured -> renewalWaiters.ensure(least, ensured));
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public CompletableFuture<Void> ensureAsync(Duration least) {
-    return ensureHeldForAsync(least);
-  }
-
   @Override
   public void ensureHeldFor(Duration least) throws InterruptedException {
     Waiting.on(ensureHeldForAsync(least));
-  }
-
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public void ensure(Duration least) throws InterruptedException {
-    ensureHeldFor(least);
   }
 
   @Override
@@ -295,13 +305,6 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
                 error -> updated.completeExceptionally(error == null ? notHeld() : error)));
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public CompletableFuture<Void> showAsync(Bytes value) {
-    return updateValueAsync(value);
-  }
-
   /** Returns whether the hold was released or lost. */
   public boolean isOver() {
     return !(phase.now() instanceof HoldState.Held);
@@ -313,7 +316,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public CompletableFuture<ReleaseOutcome> releaseAsync() {
-    release(session::postUrgent);
+    releaseOrReport(session::postUrgent);
     if (released.isDone()) {
       return released.copy();
     }
@@ -322,7 +325,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     var unused =
         released.whenComplete(
             (outcome, refusal) ->
-                answer(
+                session.runOutside(
                     () -> {
                       if (refusal == null) {
                         result.complete(outcome);
@@ -339,7 +342,28 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return releaseAsync();
   }
 
-  private void release(Executor mailbox) {
+  @Override
+  public ReleaseOutcome release() throws InterruptedException {
+    releaseOrReport(session::runUrgent);
+    return Waiting.on(released);
+  }
+
+  @Override
+  public void close() {
+    releaseOrReport(session::runUrgent);
+    var freed = registry.kept().handedOver(this).thenCompose(done -> released);
+    HoldWaits.awaitQuietly(() -> freed, name(), session.options.closeTimeout());
+  }
+
+  /**
+   * Releases an <em>unclaimed</em> grant: one whose caller gave up before it received the handle.
+   */
+  public void releaseUnclaimed() {
+    session.postUrgent(entry::skipMinimumTime);
+    releaseOrReport(session::postUrgent);
+  }
+
+  private void releaseOrReport(Executor mailbox) {
     try {
       beginRelease(mailbox);
     } catch (Error e) {
@@ -349,6 +373,10 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     }
   }
 
+  /**
+   * Ends the hold on the calling thread, and passes the rest to the mailbox through {@code
+   * mailbox}.
+   */
   private void beginRelease(Executor mailbox) {
     HoldState before = phase.release();
     work.end();
@@ -358,17 +386,49 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     } else if (before instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
       if (work.isRunning()) {
-        ExpiringHolds.add(lost.reason() instanceof LossReason.Closed ? owner().key() : attempt);
+        // The lock stays in the store for that work, which kv-junit must not report as a leak.
+        ExpiringHolds.add(lost.reason() instanceof LossReason.Closed ? owner().key() : attemptId);
       } else if (lost.reason() instanceof LossReason.TimeUp) {
-        mailbox.execute(() -> stopped(lost.reason()));
+        mailbox.execute(() -> releaseAfterTimeUp(lost.reason()));
       }
     }
   }
 
-  /** Releases without waiting for the margin, because the expired holder has stopped. */
-  private void stopped(LossReason timeUp) {
+  private void releaseEntry() {
+    stopTracking();
+    renewalWaiters.recheck();
+    entry.startRelease(
+        outcome -> {
+          registry.unregister(this);
+          released.complete(outcome);
+        },
+        // Outside the mailbox, because a listener may be waiting for the future.
+        refused -> session.runOutside(() -> released.completeExceptionally(refused)));
+  }
+
+  /** Releases without waiting for the margin, because a holder whose time is up has now stopped. */
+  private void releaseAfterTimeUp(LossReason timeUp) {
     lost(timeUp);
-    releaseExpired();
+    releaseLostEntry();
+  }
+
+  /**
+   * Releases the entry, which would otherwise last as long as the lease that is kept for other
+   * holds.
+   */
+  CompletableFuture<ReleaseOutcome> releaseFromKeptLease() {
+    if (phase.now() instanceof HoldState.Lost) {
+      var done = new CompletableFuture<ReleaseOutcome>();
+      entry.skipMinimumTime();
+      entry.startRelease(done::complete, done::completeExceptionally);
+      return done;
+    }
+    return released;
+  }
+
+  /** Completes a pending release after closing the client has ended the lease. */
+  public void onClientClosed() {
+    released.complete(ReleaseOutcome.RELEASED);
   }
 
   /** Makes {@link #held} false for work that must end. The lock stays taken until its release. */
@@ -403,65 +463,6 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return lease;
   }
 
-  /**
-   * Releases the entry, which would otherwise last as long as the lease that is kept for other
-   * holds.
-   */
-  CompletableFuture<ReleaseOutcome> releaseFromKeptLease() {
-    if (phase.now() instanceof HoldState.Lost) {
-      var done = new CompletableFuture<ReleaseOutcome>();
-      entry.skipMinimumTime();
-      entry.startRelease(done::complete, done::completeExceptionally);
-      return done;
-    }
-    return released;
-  }
-
-  /** Completes a pending release after closing the client has ended the lease. */
-  public void onClientClosed() {
-    released.complete(ReleaseOutcome.RELEASED);
-  }
-
-  /** Releases a grant whose caller has already cancelled. */
-  public void releaseUnclaimed() {
-    session.postUrgent(entry::skipMinimumTime);
-    release(session::postUrgent);
-  }
-
-  /** Adds a state listener without propagating the caller's context. */
-  public void addStateListener(Consumer<HoldState> listener) {
-    callbacks.onState(listener);
-  }
-
-  private void releaseEntry() {
-    stopTracking();
-    renewalWaiters.recheck();
-    entry.startRelease(
-        outcome -> {
-          registry.unregister(this);
-          released.complete(outcome);
-        },
-        refused -> answer(() -> released.completeExceptionally(refused)));
-  }
-
-  /** Completes a future outside the mailboxes, because a listener may be waiting for it. */
-  private void answer(Runnable completion) {
-    session.runOutside(completion);
-  }
-
-  @Override
-  public ReleaseOutcome release() throws InterruptedException {
-    release(session::runUrgent);
-    return Waiting.on(released);
-  }
-
-  @Override
-  public void close() {
-    release(session::runUrgent);
-    var freed = registry.kept().handedOver(this).thenCompose(done -> released);
-    HoldWaits.awaitQuietly(() -> freed, name(), session.options.closeTimeout());
-  }
-
   @Override
   public boolean isHolder() {
     return true;
@@ -485,8 +486,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     if (!lossPublished && phase.now() instanceof HoldState.Lost first) {
       notifyLoss(first);
       if (!keys.extraPermits().isEmpty() && first.reason() instanceof LossReason.Forced) {
-        // An earlier release evicts only one of the permits.
-        session.afterUrgent(lease.margin(), this::releaseExpired);
+        // A client of an earlier version evicts only one of the permits, so release the others.
+        session.afterUrgent(lease.margin(), this::releaseLostEntry);
       }
     }
     // Last, so that a restart after an error still finds the hold.
@@ -516,13 +517,34 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   private void stopTracking() {
-    hold.end();
+    meterSpan.end();
     // Closing a lost hold stops the tracking a second time.
-    hold = LockListener.Span.NONE;
+    meterSpan = LockListener.Span.NONE;
     if (!session.isPlain()) {
-      lease.evictionMonitor().remove(attempt);
+      lease.evictionMonitor().remove(attemptId);
     }
-    end.cancel();
+    maximumTimer.cancel();
     lease.remove(this);
+  }
+
+  @Deprecated(since = "0.3.0")
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  @Override
+  public CompletableFuture<Void> ensureAsync(Duration least) {
+    return ensureHeldForAsync(least);
+  }
+
+  @Deprecated(since = "0.3.0")
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  @Override
+  public void ensure(Duration least) throws InterruptedException {
+    ensureHeldFor(least);
+  }
+
+  @Deprecated(since = "0.3.0")
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  @Override
+  public CompletableFuture<Void> showAsync(Bytes value) {
+    return updateValueAsync(value);
   }
 }

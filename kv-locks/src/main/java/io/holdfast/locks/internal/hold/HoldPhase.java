@@ -16,16 +16,16 @@ public final class HoldPhase {
   private static final HoldState RELEASED = new HoldState.Released();
 
   private final LeaseValidity validity;
-  private final HoldSpan span;
+  private final HoldClock holdClock;
   private final AtomicReference<HoldState> phase = new AtomicReference<>(HELD);
 
-  public HoldPhase(LeaseValidity validity, HoldSpan span) {
+  public HoldPhase(LeaseValidity validity, HoldClock holdClock) {
     this.validity = validity;
-    this.span = span;
+    this.holdClock = holdClock;
   }
 
   boolean held() {
-    return isHeld() && span.ended() == null && validity.held();
+    return isHeld() && holdClock.ended() == null && validity.held();
   }
 
   /** Returns the state, first recording a loss if a deadline has passed. */
@@ -50,7 +50,7 @@ public final class HoldPhase {
 
   private @Nullable LossReason ended() {
     LossReason ended = validity.ended();
-    return ended == null ? span.ended() : ended;
+    return ended == null ? holdClock.ended() : ended;
   }
 
   private boolean isHeld() {

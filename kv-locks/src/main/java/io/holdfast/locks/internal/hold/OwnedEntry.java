@@ -32,18 +32,18 @@ final class OwnedEntry implements HoldEntry {
   private final HoldKeys keys;
   private final SessionLease lease;
   private final ValueUpdater entry;
-  private final HoldSpan span;
+  private final HoldClock holdClock;
   private boolean begun;
   private Operation release;
   private boolean mayRest = true;
   private boolean resting;
 
-  OwnedEntry(QueuedAttempt granted, FencingToken token, long revision, HoldSpan span) {
+  OwnedEntry(QueuedAttempt granted, FencingToken token, long revision, HoldClock holdClock) {
     this.session = granted.session;
     this.keys = granted.keys();
     this.lease = granted.lease;
     this.entry = new ValueUpdater(session, keys, granted.record, token, revision);
-    this.span = span;
+    this.holdClock = holdClock;
     this.release = keys.release();
   }
 
@@ -77,7 +77,7 @@ final class OwnedEntry implements HoldEntry {
   }
 
   private Duration rest() {
-    return mayRest ? span.remainingMinimum() : Duration.ZERO;
+    return mayRest ? holdClock.remainingMinimum() : Duration.ZERO;
   }
 
   private void release(Consumer<ReleaseOutcome> done, Consumer<Throwable> refused) {
@@ -104,9 +104,9 @@ final class OwnedEntry implements HoldEntry {
   private void released(ReleaseOutcome outcome, Consumer<ReleaseOutcome> done) {
     if (outcome == ReleaseOutcome.RESTING) {
       done.accept(outcome);
-      session.afterUnlessClosed(span.remainingMinimum(), this::wake);
+      session.afterUnlessClosed(holdClock.remainingMinimum(), this::wake);
     } else if (resting
-        && !span.remainingMinimum().isZero()
+        && !holdClock.remainingMinimum().isZero()
         && !HoldRelease.wentSince(lease.validity().ended())) {
       // Had an unacknowledged write been applied, its entry would still exist.
       done.accept(ReleaseOutcome.LOST);

@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 final class RenewalWaiters {
   private final HeldLock held;
   private final SessionLease lease;
-  private final HoldSpan span;
+  private final HoldClock holdClock;
   private final List<Runnable> waiting = new ArrayList<>();
 
-  RenewalWaiters(HeldLock held, SessionLease lease, HoldSpan span) {
+  RenewalWaiters(HeldLock held, SessionLease lease, HoldClock holdClock) {
     this.held = held;
     this.lease = lease;
-    this.span = span;
+    this.holdClock = holdClock;
   }
 
   /**
@@ -28,7 +28,7 @@ final class RenewalWaiters {
   void ensure(Duration least, CompletableFuture<Void> ensured) {
     if (held.isOver()) {
       ensured.completeExceptionally(held.notHeld());
-    } else if (span.atMost(least).compareTo(least) < 0) {
+    } else if (holdClock.atMost(least).compareTo(least) < 0) {
       ensured.completeExceptionally(tooShort(least));
     } else if (lease.validity().remaining().compareTo(least) >= 0) {
       ensured.complete(null);

@@ -13,8 +13,8 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.AttemptListener;
 import io.holdfast.locks.internal.hold.Granted;
+import io.holdfast.locks.internal.hold.HoldClock;
 import io.holdfast.locks.internal.hold.HoldEntry;
-import io.holdfast.locks.internal.hold.HoldSpan;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.PlainRecord;
@@ -79,7 +79,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     }
 
     @Override
-    public HoldEntry entry(FencingToken token, long revision, HoldSpan span) {
+    public HoldEntry entry(FencingToken token, long revision, HoldClock holdClock) {
       return new PlainEntry(session, record, lease);
     }
   }

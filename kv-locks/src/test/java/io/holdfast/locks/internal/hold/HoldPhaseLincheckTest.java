@@ -21,7 +21,7 @@ public class HoldPhaseLincheckTest {
   private final LeaseValidity validity =
       new LeaseValidity(
           clock, Duration.ofNanos(TTL), Duration.ZERO, new Timestamp(0, 0), () -> {}, () -> {});
-  private final HoldPhase phase = new HoldPhase(validity, new HoldSpan(clock, HoldTimes.ANY));
+  private final HoldPhase phase = new HoldPhase(validity, new HoldClock(clock, HoldTimes.ANY));
 
   private static String name(HoldState state) {
     return state.getClass().getSimpleName();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the minimum and maximum time of one hold on the monotonic clock, from when this process
  * saw the grant. Thread-safe.
  */
-public final class HoldSpan {
+public final class HoldClock {
   private final Clock clock;
   private final Duration shortest;
   private final long began;
@@ -18,7 +18,7 @@ public final class HoldSpan {
 
   private record Maximum(Duration longest, long began) {}
 
-  public HoldSpan(Clock clock, HoldTimes times) {
+  public HoldClock(Clock clock, HoldTimes times) {
     this.clock = clock;
     this.shortest = times.shortest();
     this.began = times.equals(HoldTimes.ANY) ? 0 : clock.nanos();

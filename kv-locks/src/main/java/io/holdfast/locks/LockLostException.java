@@ -31,7 +31,7 @@ public final class LockLostException extends HoldfastException {
   private final FencingToken token;
   private final HoldState state;
 
-  /** Null if an earlier release serialized this exception. */
+  /** Null if an earlier version serialized this exception. */
   private final @Nullable Outcome outcome;
 
   /**

@@ -143,7 +143,7 @@ public interface Mutex {
   Mutex atMost(Duration longest);
 
   /**
-   * Returns a view of this lock with a minimum hold time. After an earlier release the lock stays
+   * Returns a view of this lock with a minimum hold time. If it is released sooner, the lock stays
    * unavailable for the rest of that time, even if the process exits. This keeps a short job from
    * running again on a host that starts it slightly later. The minimum does not apply to a hold
    * that is lost or ends with its client.

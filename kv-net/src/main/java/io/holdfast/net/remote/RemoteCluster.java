@@ -105,7 +105,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
   }
 
-  /** {@return the credentials of the nodes that respond and run a release that reports them} */
+  /** {@return the credentials of the nodes that respond and run a version that reports them} */
   @Internal
   public CompletableFuture<List<NodeCredentials>> credentials() {
     var message =
@@ -114,7 +114,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return make(Call.read("check the certificates", message)).thenApply(ClusterReply::credentials);
   }
 
-  /** {@return the links and files of the nodes that respond and run a release that reports them} */
+  /** {@return the links and files of the nodes that respond and run a version that reports them} */
   @Internal
   public CompletableFuture<List<RestartReport>> restartReports() {
     var message =
@@ -130,7 +130,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return StoreSurvey.conflicts(settings);
   }
 
-  /** {@return the findings of the nodes that respond and run a release that reports them} */
+  /** {@return the findings of the nodes that respond and run a version that reports them} */
   @Internal
   public CompletableFuture<List<NodeFinding>> findings() {
     // An earlier standalone server responds only to a flag that it knows.

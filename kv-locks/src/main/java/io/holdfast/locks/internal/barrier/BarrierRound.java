@@ -183,7 +183,7 @@ record BarrierRound(
   }
 
   /** Returns the arrival index in the marker of a participant that passed. */
-  static Optional<Integer> place(Entry marker) {
+  static Optional<Integer> arrivalIndex(Entry marker) {
     return marker.headers().first(PASSED).map(Integer::parseInt);
   }
 

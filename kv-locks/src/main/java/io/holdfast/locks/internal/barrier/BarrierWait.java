@@ -18,7 +18,7 @@ final class BarrierWait extends WaitingCall<Integer> implements Participant.List
   private final NamedBarrier barrier;
   private final Backoff backoff;
   private @Nullable Participant participant;
-  private FairLimiter.@Nullable Permit window;
+  private FairLimiter.@Nullable Permit permit;
   private @Nullable Throwable lastError;
   private boolean expired;
 
@@ -39,12 +39,12 @@ final class BarrierWait extends WaitingCall<Integer> implements Participant.List
 
   private void awaitWindow(SessionLease lease) {
     if (!over()) {
-      window = session.windows.acquires().submit(barrier, permit -> arrive(lease, permit));
+      permit = session.windows.acquires().submit(barrier, admitted -> arrive(lease, admitted));
     }
   }
 
-  private void arrive(SessionLease lease, FairLimiter.Permit permit) {
-    window = permit;
+  private void arrive(SessionLease lease, FairLimiter.Permit admitted) {
+    permit = admitted;
     if (!isUnwanted()) {
       var begun = new Participant(session, lease, barrier, this);
       participant = begun;
@@ -54,9 +54,9 @@ final class BarrierWait extends WaitingCall<Integer> implements Participant.List
 
   @Override
   public void idle() {
-    if (window != null) {
+    if (permit != null) {
       // Queued behind the current step, so that the next arrival does not start in its middle.
-      session.run(window::release);
+      session.run(permit::release);
     }
     if (isOverdue()) {
       session.run(this::expire);
@@ -88,7 +88,7 @@ final class BarrierWait extends WaitingCall<Integer> implements Participant.List
     }
     expired = true;
     String reason = session.options.owner() + " timed out after " + DurationText.display(timeout);
-    if (participant == null && window != null) {
+    if (participant == null && permit != null) {
       new RoundBreak(session, barrier, reason, RoundBreak.UNREAD).start();
       broken(reason);
     } else if (participant == null) {
@@ -125,8 +125,8 @@ final class BarrierWait extends WaitingCall<Integer> implements Participant.List
   }
 
   @Override
-  public void passed(int place) {
-    complete(place);
+  public void passed(int arrivalIndex) {
+    complete(arrivalIndex);
   }
 
   @Override

@@ -23,15 +23,22 @@ final class LatchWait extends WaitingCall<Boolean> {
   private final KeyWatcher watcher;
   private @Nullable Throwable lastError;
 
-  /** Null until the latch was found closed. The waiters of one client share one watch. */
+  /**
+   * Its place among the client's waiters for this latch, of which only the oldest watches the key.
+   * Null until the latch was found closed.
+   */
   private LocalQueues.@Nullable Place place;
 
-  /** Its place in the window, which a read that was sent releases itself. */
-  private FairLimiter.@Nullable Permit window;
+  /** The permit of the acquire window for the next read. A read that was sent releases it. */
+  private FairLimiter.@Nullable Permit permit;
 
   private boolean awaitingWindow;
-  private long closedAt;
-  private long openedAt;
+
+  /** The revision of the last read, which found the latch closed. */
+  private long closedRevision;
+
+  /** The revision at which the latch was found open, or 0. The next waiter receives it. */
+  private long openRevision;
 
   LatchWait(Session session, NamedLatch latch, Duration timeout) {
     super(session, timeout);
@@ -48,21 +55,21 @@ final class LatchWait extends WaitingCall<Boolean> {
   private void refresh() {
     if (!over() && !awaitingWindow) {
       awaitingWindow = true;
-      window = session.windows.acquires().submit(latch.name(), this::read);
+      permit = session.windows.acquires().submit(latch.name(), this::read);
     }
   }
 
-  private void read(FairLimiter.Permit permit) {
+  private void read(FairLimiter.Permit admitted) {
     awaitingWindow = false;
     if (isOverdue() && wasFoundClosed()) {
       complete(false);
     }
     if (isUnwanted()) {
-      permit.release();
+      admitted.release();
     } else {
       long sentNanos = session.clock.nanos();
       session.request(
-          permit,
+          admitted,
           bucket -> bucket.entriesAsync(latch.key()),
           found -> decide(found, sentNanos),
           this::onRetry);
@@ -97,26 +104,31 @@ final class LatchWait extends WaitingCall<Boolean> {
   }
 
   private void waitFrom(long revision) {
-    closedAt = revision;
+    closedRevision = revision;
     if (place == null) {
       // Through the mailbox, since each waiter that ends activates the next.
-      place = session.latchWaiters.joinLast(latch.key(), at -> session.run(() -> activate(at)));
+      place =
+          session.latchWaiters.joinLast(
+              latch.key(), servedAt -> session.run(() -> activate(servedAt)));
     }
     if (place.isActive()) {
       watcher.waitFor(List.of(latch.key()), revision);
     }
   }
 
-  private void activate(long openRevision) {
-    if (openRevision > closedAt) {
-      opened(openRevision);
+  /**
+   * Takes over from the previous waiter, which found the latch open at {@code servedAt} unless 0.
+   */
+  private void activate(long servedAt) {
+    if (servedAt > closedRevision) {
+      opened(servedAt);
     } else {
       refresh();
     }
   }
 
   private void opened(long revision) {
-    openedAt = revision;
+    openRevision = revision;
     complete(true);
   }
 
@@ -154,11 +166,11 @@ final class LatchWait extends WaitingCall<Boolean> {
   @Override
   protected void ended(LockListener.Outcome outcome) {
     watcher.end();
-    if (awaitingWindow && window != null) {
-      window.release();
+    if (awaitingWindow && permit != null) {
+      permit.release();
     }
     if (place != null) {
-      place.leave(openedAt);
+      place.leave(openRevision);
     }
   }
 

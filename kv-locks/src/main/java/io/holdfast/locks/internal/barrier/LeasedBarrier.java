@@ -35,6 +35,6 @@ public final class LeasedBarrier implements CyclicBarrier {
 
   @Override
   public int await(Duration timeout) throws InterruptedException {
-    return Acquirer.await(awaitAsync(timeout), place -> {});
+    return Acquirer.await(awaitAsync(timeout), arrivalIndex -> {});
   }
 }

@@ -34,7 +34,7 @@ final class Participant implements LeaseListener {
     void idle();
 
     /** Called with the arrival index when all parties have arrived. */
-    void passed(int place);
+    void passed(int arrivalIndex);
 
     /** Called when the round is broken. */
     void broken(String why);
@@ -275,20 +275,20 @@ final class Participant implements LeaseListener {
     if (entry.isMarker() && entry.key().equals(key)) {
       read(entry);
     } else if (entry.isMarker()
-        && BarrierRound.place(entry).isEmpty()
+        && BarrierRound.arrivalIndex(entry).isEmpty()
         && BarrierRound.whyBroken(entry).isEmpty()) {
       refresh();
     }
   }
 
   private void read(Entry newest) {
-    var place = BarrierRound.place(newest);
+    var arrivalIndex = BarrierRound.arrivalIndex(newest);
     var why = BarrierRound.whyBroken(newest);
     if (!newest.isMarker()) {
       refresh();
-    } else if (place.isPresent()) {
+    } else if (arrivalIndex.isPresent()) {
       finish();
-      listener.passed(place.get());
+      listener.passed(arrivalIndex.get());
     } else if (why.isPresent()) {
       broken(why.get());
     } else {

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Limits the requests that one lock client has in flight, so that a burst of callers waits in the
- * client instead of ahead of a lease renewal. Renewals use no window. Each window is keyed by lock
- * name, so a busy lock does not delay the others.
+ * client instead of ahead of a lease renewal. Renewals use none of these windows. Each is keyed by
+ * lock name, so a busy lock does not delay the others.
  *
  * @param acquires attempts that are neither queued in the store nor finished, including abandoned
  *     ones until they are sealed

@@ -141,7 +141,7 @@ final class HoldRelease {
       revision = lock.get().revision();
       begin();
     } else if (extraPermitsMayRemain) {
-      // A client of an earlier release evicts only the first permit's key.
+      // A client of an earlier version evicts only the first permit's key.
       session.requestUrgent(
           bucket -> bucket.commitAsync(removeExtraPermits(Transaction.always()).build()),
           result -> {

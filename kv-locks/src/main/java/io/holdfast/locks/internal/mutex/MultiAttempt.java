@@ -92,7 +92,7 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   private void notTaken() {
     pending.clear();
     if (request.queueing()) {
-      // Leaves the acquire window, in which each mutex needs a place of its own.
+      // Leaves the acquire window, in which each mutex needs a permit of its own.
       listener.queued();
       takeNext();
     } else {

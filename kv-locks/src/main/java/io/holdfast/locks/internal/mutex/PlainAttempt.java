@@ -324,7 +324,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     if (over || taking) {
       return;
     }
-    var line = QueueSnapshot.byPlace(found, keys, ticketKey);
+    var line = QueueSnapshot.byPosition(found, keys, ticketKey);
     Entry before = line.before();
     if (line.mine() == null) {
       // The ticket was removed or is not visible yet; verifying its lease decides.

@@ -38,10 +38,10 @@ public record QueueSnapshot(
   }
 
   /** Reads a full listing of a plain NATS server, where renewals change a ticket's revision. */
-  public static QueueSnapshot byPlace(Listing<Entry> listing, LockKeys keys, String ticket) {
-    var byPlace =
+  public static QueueSnapshot byPosition(Listing<Entry> listing, LockKeys keys, String ticket) {
+    var byPosition =
         listing.items().stream().sorted(comparingLong(LockRecord::grantRevision)).toList();
-    return of(byPlace, listing.revision(), keys, ticket);
+    return of(byPosition, listing.revision(), keys, ticket);
   }
 
   private static QueueSnapshot of(

@@ -18,7 +18,7 @@ import java.util.UUID;
 /**
  * The rows that fence one name of one bucket. Tokens of different buckets are never compared.
  *
- * <p>The <em>named row</em> has no bucket in its key. Earlier releases and direct callers of {@link
+ * <p>The <em>named row</em> has no bucket in its key. Earlier versions and direct callers of {@link
  * FenceTable} use it for every bucket, and it is normally all that a hold of the default bucket
  * needs. Any other hold has its <em>own row</em>, and also checks the named row unless that has a
  * token of another bucket. No two buckets of a store have the same incarnation.

@@ -31,7 +31,7 @@ public final class TicketWatch implements ReopeningWatch.Listener {
 
   private final Map<String, Waiter> waiters = new HashMap<>();
   private final ReopeningWatch watch;
-  private boolean missed;
+  private boolean hasGap;
   private boolean closed;
 
   TicketWatch(Session session, LeaseRef lease) {
@@ -58,8 +58,8 @@ public final class TicketWatch implements ReopeningWatch.Listener {
 
   @Override
   public void onSynced(long revision) {
-    if (missed) {
-      missed = false;
+    if (hasGap) {
+      hasGap = false;
       List.copyOf(waiters.values()).forEach(Waiter::resync);
     }
   }
@@ -80,6 +80,6 @@ public final class TicketWatch implements ReopeningWatch.Listener {
 
   @Override
   public void onGap(boolean historyLost) {
-    missed = true;
+    hasGap = true;
   }
 }

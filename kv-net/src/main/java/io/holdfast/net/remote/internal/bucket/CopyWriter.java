@@ -60,7 +60,7 @@ public final class CopyWriter {
     var headers = new ArrayList<String>();
     for (String name : new LinkedHashSet<>(entry.headers().names())) {
       if (!CONTROL.matcher(name).matches()) {
-        // Earlier releases report a TTL of less than a second as 0s, which no server accepts.
+        // Earlier versions report a TTL of less than a second as 0s, which no server accepts.
         entry
             .headers()
             .all(name)

@@ -81,7 +81,7 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private final OverdueCalls overdue;
 
-  /** Keeps calls timing out even if a full heap breaks the chain of timers. */
+  /** Keeps calls timing out even if a full heap keeps a timer from setting the next. */
   private final Scheduler.Cancellation sweep;
 
   /** How long the last answered ordinary write took once it was sent. */
@@ -159,64 +159,65 @@ public final class Requester implements CallSender, Transport.Listener {
             backoff,
             share.executor,
             ordered ? order : null);
-    var claim = new Claim(pending, share, ordered ? call.keys() : List.of());
-    lost.add(claim, 2);
-    claim.acquire();
+    var reservation = new Reservation(pending, share, ordered ? call.keys() : List.of());
+    lost.add(reservation, 2);
+    reservation.acquire();
     // The application's callbacks may block, so they leave the order's mailbox.
     Executor completer = ordered ? share.executor : Runnable::run;
     CompletionStage<Reply> outcome = pending.outcome();
     outcome.whenComplete(
         (reply, failure) -> {
           try {
-            finish(call, claim, started, failure);
+            finish(call, reservation, started, failure);
             if (failure == null) {
               overdue.leases().answered(call, started, reply);
             }
           } finally {
-            completer.execute(() -> claim.complete(reply, failure));
+            completer.execute(() -> reservation.complete(reply, failure));
           }
         });
     if ((reserved && !ordered) || call.writeBytes() < 0) {
       start(pending);
     } else {
-      queueWrite(call, claim, ordered ? ordinary : share, started);
+      queueWrite(call, reservation, ordered ? ordinary : share, started);
     }
-    return claim.result;
+    return reservation.result;
   }
 
   /** Starts a write once it fits into the write window of {@code share}. */
-  private void queueWrite(Call call, Claim claim, Share share, long started) {
+  private void queueWrite(Call call, Reservation reservation, Share share, long started) {
     var permit =
         share.writes.submit(
             this,
             Math.max(MIN_WRITE_BYTES, call.writeBytes()),
             turn -> {
               // The write may end before submit returns.
-              claim.permit = turn;
-              startWrite(claim.pending, started);
+              reservation.permit = turn;
+              startWrite(reservation.pending, started);
             });
-    claim.permit = permit;
-    if (claim.pending.outcome().isDone()) {
-      // It may have been aborted in the queue, before the claim had its permit.
+    reservation.permit = permit;
+    if (reservation.pending.outcome().isDone()) {
+      // It may have been aborted in the queue, before the reservation had its permit.
       permit.release();
     }
   }
 
-  /** Releases the claim of a call that has ended, and records the outcome. */
-  private void finish(Call call, Claim claim, long started, @Nullable Throwable failure) {
+  /** Releases the reservation of a call that has ended, and records the outcome. */
+  private void finish(
+      Call call, Reservation reservation, long started, @Nullable Throwable failure) {
     try {
-      if (failure == null && claim.permit != null) {
+      if (failure == null && reservation.permit != null) {
         // Before the release, which starts the writes that are judged by this time.
-        writeNanos = scheduler.clock().nanos() - claim.pending.sentNanos();
+        writeNanos = scheduler.clock().nanos() - reservation.pending.sentNanos();
       }
     } finally {
-      claim.release();
+      reservation.release();
     }
     long took = scheduler.clock().nanos() - started;
     if (call.lane() != Call.Lane.RESERVED) {
       breaker.record(took, failure);
     }
-    events.ended(call, took, claim.pending.attempts(), failure);
+    events.ended(call, took, reservation.pending.attempts(), failure);
   }
 
   /** A lock client's write joins the order only behind an unfinished write to the same key. */
@@ -227,7 +228,7 @@ public final class Requester implements CallSender, Transport.Listener {
   }
 
   /** What a call takes from the client, and must return even if an error interrupts it. */
-  private final class Claim extends LostCalls.Watched {
+  private final class Reservation extends LostCalls.Watched {
     /** Completed last, so that the caller's next call does not count this one as in flight. */
     final CompletableFuture<Reply> result = new CompletableFuture<>();
 
@@ -238,7 +239,7 @@ public final class Requester implements CallSender, Transport.Listener {
     private volatile boolean released;
     volatile FairLimiter.@Nullable Permit permit;
 
-    Claim(PendingCall pending, Share share, List<String> keys) {
+    Reservation(PendingCall pending, Share share, List<String> keys) {
       this.pending = pending;
       this.share = share;
       this.keys = keys;

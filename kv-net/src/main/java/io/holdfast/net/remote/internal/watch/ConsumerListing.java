@@ -208,9 +208,9 @@ public final class ConsumerListing {
     }
   }
 
-  /** {@code missed} counts the entries that an error has kept from the sink. */
+  /** {@code dropped} counts the entries that an error has kept from the sink. */
   private record Collector(
-      Sink sink, AtomicLong seen, AtomicInteger missed, CompletableFuture<Long> done)
+      Sink sink, AtomicLong seen, AtomicInteger dropped, CompletableFuture<Long> done)
       implements WatchListener, StallDetector.ProgressListener {
     @Override
     public void onProgress() {
@@ -221,9 +221,9 @@ public final class ConsumerListing {
     public void onEntry(Entry entry) {
       if (!done.isDone()) {
         seen.incrementAndGet();
-        missed.incrementAndGet();
+        dropped.incrementAndGet();
         sink.accept(entry);
-        missed.decrementAndGet();
+        dropped.decrementAndGet();
         if (sink.endsAt(entry)) {
           onSynced(entry.revision());
         }
@@ -232,7 +232,7 @@ public final class ConsumerListing {
 
     @Override
     public void onSynced(long revision) {
-      if (missed.get() == 0) {
+      if (dropped.get() == 0) {
         done.complete(revision);
       } else {
         done.completeExceptionally(

@@ -160,7 +160,7 @@ final class RemoteWatch implements Watch {
     closed = true;
     positioned.complete(null);
     manager.ended(this);
-    mailbox.execute(this::release);
+    mailbox.execute(this::stopFeed);
   }
 
   /** Terminates the watch and notifies the listener. */
@@ -169,7 +169,7 @@ final class RemoteWatch implements Watch {
   }
 
   private void restart() {
-    release();
+    stopFeed();
     if (closed) {
       return;
     }
@@ -442,14 +442,14 @@ final class RemoteWatch implements Watch {
 
   /** Drops the consumer, and runs {@code task} after a pause unless the watch has restarted. */
   private void runLater(Duration pause, Runnable task) {
-    release();
+    stopFeed();
     int expectedGeneration = ++generation;
     retryTimer = manager.scheduler().schedule(pause, () -> ifCurrent(expectedGeneration, task));
   }
 
   private void ended(HoldfastException reason) {
     positioned.complete(null);
-    release();
+    stopFeed();
     generation++;
     if (!closed) {
       notifyListener("the close event", () -> listener.onClosed(reason));
@@ -458,7 +458,7 @@ final class RemoteWatch implements Watch {
     }
   }
 
-  private void release() {
+  private void stopFeed() {
     retryTimer.cancel();
     idleTimer.stop();
     ConsumerSubscription current = feed;

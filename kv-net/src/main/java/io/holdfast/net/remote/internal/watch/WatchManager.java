@@ -140,11 +140,11 @@ public final class WatchManager implements Transport.Listener, Supervisor.Client
     long before = scheduler.clock().nanos() - longest.toNanos();
     running.forEach(watch -> watch.restartIfIdleSince(before));
     if (!awaited.isDone()) {
-      // Not by the clock: after a pause the chain is intact, and a later write would overtake it.
+      // Not by the clock: after a pause the queue is intact, and a later write would overtake it.
       if (++awaitedChecks <= longest.dividedBy(Supervisor.PERIOD)) {
         return;
       }
-      // An error has broken the chain, so the writes in it fail, and later ones must not join it.
+      // An error has stalled the queue, so the writes in it fail, and later ones must not join it.
       positioned.set(CompletableFuture.completedFuture(null));
     }
     awaitedChecks = 0;

@@ -23,12 +23,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one call to completion, including retries and its timeout.
+ * Runs one call to completion, including retries and its timeout. An <em>attempt</em> is one
+ * sending of the request. All attempts are equivalent, so a reply to any of them can complete the
+ * call.
  *
- * <p>The caller's thread makes the first attempt and touches no state after sending it. From then
- * on, state is confined to the mailbox, except for the future, the subject and the wake-up time.
- * All attempts are equivalent, so a reply to any of them can complete the call. A write that has a
- * {@link WriteOrder} runs entirely in that order's mailbox, and is sent when the order says so.
+ * <p>An <em>unordered</em> call, whose {@link #order} is null, retries on its own. The caller's
+ * thread makes the first attempt and touches no state after sending it. From then on, state is
+ * confined to the call's own mailbox, except for the future and the volatile fields.
+ *
+ * <p>An <em>ordered</em> write must not overtake the client's earlier writes. It runs entirely in
+ * the mailbox of its {@link WriteOrder}, which sends the writes as a <em>chain</em>: each names its
+ * predecessor, and the server refuses the rest once one has failed. Only the oldest unfinished
+ * write retries. After a failure or a reconnect, all unfinished writes are sent again as a new
+ * chain.
  */
 final class PendingCall implements Overdue.Renewal {
   /** How long a write can take that an overloaded server has accepted. */
@@ -40,15 +47,20 @@ final class PendingCall implements Overdue.Renewal {
   private enum Phase {
     /** The last attempt may still be answered. */
     SENT,
-    /** The last attempt is overdue, but so is an earlier write, whose reply may come with it. */
+    /**
+     * Ordered only: the reply is overdue, but may come with that of an unfinished earlier write.
+     */
     LATE,
     /** The next attempt waits for its time. */
     BACKING_OFF,
-    /** The next attempt waits for the earlier writes to finish. */
-    HELD;
+    /**
+     * Ordered only: the next attempt waits for a new chain, or for the earlier writes to finish.
+     */
+    AWAITING_TURN;
 
+    /** Returns whether the call is waiting to be sent, rather than for a reply. */
     boolean needsAttempt() {
-      return this == BACKING_OFF || this == HELD;
+      return this == BACKING_OFF || this == AWAITING_TURN;
     }
   }
 
@@ -58,7 +70,10 @@ final class PendingCall implements Overdue.Renewal {
   private final DeadlineTimer deadlineTimer;
   private final long startedNanos;
   private final long deadlineNanos;
+
+  /** How long an attempt waits for its reply before the next may be sent. */
   private final long attemptNanos;
+
   private final IntervalFunction backoff;
   private final Executor mailbox;
   private final @Nullable WriteOrder order;
@@ -69,8 +84,8 @@ final class PendingCall implements Overdue.Renewal {
   /** The number of attempts that may have taken effect. */
   private int undecided;
 
-  /** The attempt in the current chain. The failure of another one causes no retry. */
-  private int chained;
+  /** Ordered only: the attempt in the current chain. The failure of another one causes no retry. */
+  private int chainedAttempt;
 
   private Phase phase = Phase.SENT;
 
@@ -82,7 +97,11 @@ final class PendingCall implements Overdue.Renewal {
   private int retries;
   private long sentNanos;
   private volatile String subject = "";
+
+  /** When the backoff, the attempt or the call times out next; see {@link #wake}. */
   private volatile long dueNanos;
+
+  /** Whether a later write to the same key has been made. */
   private volatile boolean superseded;
 
   /**
@@ -148,6 +167,10 @@ final class PendingCall implements Overdue.Renewal {
     return Math.max(0, call.writeBytes());
   }
 
+  private boolean isWrite() {
+    return call.writeBytes() >= 0;
+  }
+
   boolean isRenewal() {
     return call.lease() != null;
   }
@@ -157,39 +180,7 @@ final class PendingCall implements Overdue.Renewal {
     return outcome.isDone();
   }
 
-  @Override
-  public CompletionStage<Boolean> sendOver(
-      Function<Transport.Outgoing, CompletionStage<Transport.Incoming>> connection) {
-    return CompletableFuture.completedFuture(connection)
-        .thenComposeAsync(
-            other -> {
-              if (outcome.isDone() || left() <= 0) {
-                return CompletableFuture.completedFuture(false);
-              }
-              attempts++;
-              undecided++;
-              return other.apply(nextMessage()).thenApply(PendingCall::isDecision);
-            },
-            mailbox);
-  }
-
-  private static boolean isDecision(Transport.Incoming answer) {
-    Reply reply = Reply.of(answer, 1);
-    return !reply.isNoResponders()
-        && reply
-            .error()
-            .filter(error -> WireErrors.isRetryable(error) || WireErrors.isIndeterminate(error))
-            .isEmpty();
-  }
-
-  private Transport.Outgoing nextMessage() {
-    return call.message().message(millisLeft());
-  }
-
-  private long millisLeft() {
-    return Math.max(1, left() / 1_000_000);
-  }
-
+  /** Returns whether the last attempt was published to this subject. */
   boolean uses(String publishSubject) {
     return subject.equals(publishSubject);
   }
@@ -197,16 +188,6 @@ final class PendingCall implements Overdue.Renewal {
   /** Returns the next wake-up time on the monotonic clock. */
   long dueNanos() {
     return dueNanos;
-  }
-
-  /** Retries or times out the call if its wake-up time has passed. */
-  void wake() {
-    mailbox.execute(
-        () -> {
-          if (!outcome.isDone() && clock.nanos() - dueNanos >= 0) {
-            due();
-          }
-        });
   }
 
   /** Sends the first attempt on the calling thread to save a thread switch. Call once, first. */
@@ -220,6 +201,16 @@ final class PendingCall implements Overdue.Renewal {
       var unused =
           outcome.whenComplete((reply, failure) -> queue.execute(() -> queue.remove(this)));
     }
+  }
+
+  /** Retries or times out the call if its wake-up time has passed. */
+  void wake() {
+    mailbox.execute(
+        () -> {
+          if (!outcome.isDone() && clock.nanos() - dueNanos >= 0) {
+            onWake();
+          }
+        });
   }
 
   /**
@@ -242,23 +233,52 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Fails the call unless it has completed. */
   void fail(HoldfastException failure) {
-    mailbox.execute(() -> finish(failure));
+    mailbox.execute(() -> failNow(failure));
   }
 
   /** Aborts the call. It fails as indeterminate if a write may have been applied. */
   void abort(String reason) {
-    mailbox.execute(() -> finish(unanswered(reason)));
+    mailbox.execute(() -> failNow(giveUpError(reason)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> sendOver(
+      Function<Transport.Outgoing, CompletionStage<Transport.Incoming>> connection) {
+    return CompletableFuture.completedFuture(connection)
+        .thenComposeAsync(
+            other -> {
+              if (outcome.isDone() || nanosLeft() <= 0) {
+                return CompletableFuture.completedFuture(false);
+              }
+              attempts++;
+              undecided++;
+              return other.apply(nextMessage()).thenApply(PendingCall::isDecision);
+            },
+            mailbox);
+  }
+
+  /** Returns whether a reply settles the request, so that it needs no retry. */
+  private static boolean isDecision(Transport.Incoming answer) {
+    Reply reply = Reply.of(answer, 1);
+    return !reply.isNoResponders()
+        && reply
+            .error()
+            .filter(error -> WireErrors.isRetryable(error) || WireErrors.isIndeterminate(error))
+            .isEmpty();
   }
 
   private void attempt() {
-    if (giveUp()) {
+    failUnlessSendable();
+    if (outcome.isDone()) {
       return;
     }
     if (order != null && !order.isOldest(this)) {
-      phase = phase.needsAttempt() ? Phase.HELD : Phase.LATE;
-      dueIn(left());
+      // Only the oldest write retries; becameOldest or the next chain resumes this one.
+      phase = phase.needsAttempt() ? Phase.AWAITING_TURN : Phase.LATE;
+      wakeIn(nanosLeft());
     } else if (order != null && phase.needsAttempt()) {
-      order.restart();
+      // This sends the write through sendAfter, and all later ones behind it.
+      order.startChain();
     } else if (transport.connected()) {
       send(nextMessage());
     } else {
@@ -266,53 +286,24 @@ final class PendingCall implements Overdue.Renewal {
     }
   }
 
-  /** Fails the call if it must not be sent again. Returns whether it has finished. */
-  private boolean giveUp() {
+  /** Fails the call if its time is up, or if another attempt would do harm. */
+  private void failUnlessSendable() {
     if (outcome.isDone()) {
-      return true;
+      return;
     }
-    if (left() <= 0) {
-      var timeout = Duration.ofMillis(Math.round(total() / 1e6));
-      finish(unanswered("no answer within " + DurationText.display(timeout)));
+    if (nanosLeft() <= 0) {
+      var timeout = Duration.ofMillis(Math.round(timeoutNanos() / 1e6));
+      failNow(giveUpError("no answer within " + DurationText.display(timeout)));
     } else if (superseded && attempts > 0 && isRefusedForOverload()) {
-      finish(unanswered("refused, and not sent again after a later write to its key"));
+      failNow(giveUpError("refused, and not sent again after a later write to its key"));
     } else if (order != null && isTooLateToQueue(clock.nanos())) {
-      finish(unanswered("refused"));
-    } else if (order != null && order.hasSeveral() && lacksSpace() && left() <= total() / 2) {
+      failNow(giveUpError("refused"));
+    } else if (order != null
+        && order.hasSeveral()
+        && lacksSpace()
+        && nanosLeft() <= timeoutNanos() / 2) {
       // A later write may be the delete that frees space, and needs the rest of its own timeout.
-      finish(unanswered("refused, and not sent again because later writes are waiting"));
-    }
-    return outcome.isDone();
-  }
-
-  /** Sends this write as the successor of a request. Returns the number that now ends the chain. */
-  long sendAfter(long previous) {
-    if (giveUp()) {
-      return previous;
-    }
-    if (!transport.connected()) {
-      scheduleRetry();
-      return previous;
-    }
-    var link = (Call.Link) call.message();
-    chained = attempts + 1;
-    send(link.message(millisLeft(), previous));
-    return link.number();
-  }
-
-  /** Waits for the next chain, because an earlier write failed with {@code cause}, if not null. */
-  void hold(@Nullable WireError cause) {
-    lastError = cause == null ? lastError : cause;
-    phase = Phase.HELD;
-    dueIn(left());
-  }
-
-  /** Called when all earlier writes have finished. */
-  void becameOldest() {
-    if (phase == Phase.HELD) {
-      attempt();
-    } else if (phase == Phase.LATE) {
-      dueIn(Math.min(left(), SAME_BATCH_NANOS));
+      failNow(giveUpError("refused, and not sent again because later writes are waiting"));
     }
   }
 
@@ -324,8 +315,8 @@ final class PendingCall implements Overdue.Renewal {
     sentNanos = sent;
     int attempt = ++attempts;
     undecided++;
-    boolean answered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
-    dueIn(answered ? left() : Math.min(left(), attemptNanos));
+    boolean alwaysAnswered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
+    wakeIn(alwaysAnswered ? nanosLeft() : Math.min(nanosLeft(), attemptNanos));
     transport
         .request(message)
         .whenComplete(
@@ -333,6 +324,10 @@ final class PendingCall implements Overdue.Renewal {
               long took = clock.nanos() - sent;
               mailbox.execute(() -> onAttemptComplete(attempt, took, answer, failure));
             });
+  }
+
+  private Transport.Outgoing nextMessage() {
+    return call.message().message(millisLeft());
   }
 
   /** A Holdfast server answers every copy in full, so copies would only delay later replies. */
@@ -359,7 +354,7 @@ final class PendingCall implements Overdue.Renewal {
       return;
     }
     if (failure instanceof HoldfastException refused) {
-      finish(refused);
+      failNow(refused);
       return;
     }
     if (failure instanceof Transport.NotSentException) {
@@ -375,18 +370,18 @@ final class PendingCall implements Overdue.Renewal {
     try {
       reply = Reply.of(answer, undecided);
     } catch (MalformedJsonException e) {
-      finish(malformedReply(e));
+      failNow(malformedReply(e));
       return;
     }
     if (reply.isNoResponders() && retriesNoResponders()) {
-      refused(attempt, WireErrors.NO_RESPONDERS);
+      onRefused(attempt, WireErrors.NO_RESPONDERS);
       checkExistence();
       return;
     }
     if (reply.error().isPresent()) {
       WireError error = reply.error().get();
       if (WireErrors.isRetryable(error)) {
-        refused(attempt, error);
+        onRefused(attempt, error);
         return;
       }
       if (WireErrors.isIndeterminate(error) && canRetry()) {
@@ -400,13 +395,13 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   /** Schedules a retry of an attempt that the server rejected without effect. */
-  private void refused(int attempt, WireError error) {
+  private void onRefused(int attempt, WireError error) {
     undecided--;
     lastError = error;
     noSpace = WireErrors.isDiskFull(error);
     retry(attempt);
     if (isTooLateToQueue(dueNanos)) {
-      finish(unanswered("refused"));
+      failNow(giveUpError("refused"));
     }
   }
 
@@ -415,27 +410,66 @@ final class PendingCall implements Overdue.Renewal {
       // The read has already been repeated on the new connection.
       return;
     }
-    if (order == null || failedAttempt == chained) {
+    if (order == null || failedAttempt == chainedAttempt) {
       scheduleRetry();
     }
-  }
-
-  /** Returns whether a full disk has refused this write, which has had no effect. */
-  boolean lacksSpace() {
-    return noSpace && undecided == 0;
   }
 
   private boolean isRefusedForOverload() {
     return undecided == 0 && lastError != null && WireErrors.isOverload(lastError);
   }
 
-  /** An ordinary write that entered a busy server's queue then could time out in it, undecided. */
+  /**
+   * Returns whether an ordinary write that an overloaded server has refused has too little time
+   * left at {@code thenNanos}. If the server accepted it then, it could time out with an unknown
+   * outcome.
+   */
   private boolean isTooLateToQueue(long thenNanos) {
-    long needed = Math.min(total() / 2, BUSY_WRITE_NANOS);
+    long needed = Math.min(timeoutNanos() / 2, BUSY_WRITE_NANOS);
     return isRefusedForOverload()
         && call.lane() != Call.Lane.RESERVED
-        && call.writeBytes() >= 0
+        && isWrite()
         && deadlineNanos - thenNanos < needed;
+  }
+
+  /**
+   * Sends this ordered write as the successor of request number {@code previous}, or first in its
+   * chain if that is 0. Returns the number that now ends the chain.
+   */
+  long sendAfter(long previous) {
+    failUnlessSendable();
+    if (outcome.isDone()) {
+      return previous;
+    }
+    if (!transport.connected()) {
+      scheduleRetry();
+      return previous;
+    }
+    var link = (Call.Link) call.message();
+    chainedAttempt = attempts + 1;
+    send(link.message(millisLeft(), previous));
+    return link.number();
+  }
+
+  /** Waits for the next chain, because an earlier write failed with {@code cause}, if not null. */
+  void awaitNextChain(@Nullable WireError cause) {
+    lastError = cause == null ? lastError : cause;
+    phase = Phase.AWAITING_TURN;
+    wakeIn(nanosLeft());
+  }
+
+  /** Called when all earlier writes have finished. */
+  void becameOldest() {
+    if (phase == Phase.AWAITING_TURN) {
+      attempt();
+    } else if (phase == Phase.LATE) {
+      wakeIn(Math.min(nanosLeft(), SAME_BATCH_NANOS));
+    }
+  }
+
+  /** Returns whether a full disk has refused this write, which has had no effect. */
+  boolean lacksSpace() {
+    return noSpace && undecided == 0;
   }
 
   /**
@@ -464,49 +498,54 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   /** Handles the end of a backoff or an attempt timeout. */
-  private void due() {
-    if (phase == Phase.SENT && call.writeBytes() >= 0 && left() > 0 && transport.isSlow()) {
+  private void onWake() {
+    if (phase == Phase.SENT && isWrite() && nanosLeft() > 0 && transport.isSlow()) {
       // The server answers every write, and would replicate a copy too.
-      dueIn(Math.min(left(), attemptNanos));
-    } else if (phase.needsAttempt() || canRetry() || left() <= 0) {
+      wakeIn(Math.min(nanosLeft(), attemptNanos));
+    } else if (phase.needsAttempt() || canRetry() || nanosLeft() <= 0) {
       attempt();
     } else {
-      dueIn(left());
+      wakeIn(nanosLeft());
     }
   }
 
   private void scheduleRetry() {
     if (order != null) {
-      order.interrupt(lastError);
+      order.breakChain(lastError);
     }
     phase = Phase.BACKING_OFF;
     long pause = backoff.apply(++retries) * 1_000_000;
     if (order != null && order.waitsForSpace()) {
-      // A long pause would use up the time that giveUp() leaves to a delete.
-      pause = Math.min(pause, total() / 10);
+      // A long pause would use up the time that failUnlessSendable leaves to a delete.
+      pause = Math.min(pause, timeoutNanos() / 10);
     }
-    dueIn(Math.min(Math.max(1, left()), pause));
+    wakeIn(Math.min(Math.max(1, nanosLeft()), pause));
   }
 
-  private void dueIn(long nanos) {
+  private void wakeIn(long nanos) {
     long due = clock.nanos() + nanos;
     dueNanos = due;
     deadlineTimer.fireBy(due);
   }
 
+  /** Returns whether another attempt cannot apply the request twice. */
   private boolean canRetry() {
     return call.effect() != Call.Effect.ONCE || undecided == 0;
   }
 
-  private long total() {
+  private long timeoutNanos() {
     return deadlineNanos - startedNanos;
   }
 
-  private long left() {
+  private long nanosLeft() {
     return deadlineNanos - clock.nanos();
   }
 
-  private void finish(HoldfastException failure) {
+  private long millisLeft() {
+    return Math.max(1, nanosLeft() / 1_000_000);
+  }
+
+  private void failNow(HoldfastException failure) {
     outcome.completeExceptionally(failure);
   }
 
@@ -517,7 +556,11 @@ final class PendingCall implements Overdue.Renewal {
         : new IndeterminateException(detail + "; read the current state before retrying", cause);
   }
 
-  private HoldfastException unanswered(String reason) {
+  /**
+   * Returns the error of a call without a final reply. Its type tells if a write may have been
+   * applied.
+   */
+  private HoldfastException giveUpError(String reason) {
     String detail = call.describe() + " at " + transport.url() + ": " + reason;
     WireError error = lastError;
     if (call.effect() != Call.Effect.READ && undecided > 0) {

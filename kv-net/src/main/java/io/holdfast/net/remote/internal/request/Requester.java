@@ -368,7 +368,7 @@ public final class Requester implements CallSender, Transport.Listener {
     callbacks.execute(
         () -> {
           pendingCalls.forEach(PendingCall::retryAfterReconnect);
-          order.execute(order::restart);
+          order.execute(order::startChain);
         });
   }
 

@@ -41,7 +41,7 @@ final class WriteOrder implements Executor {
   void add(PendingCall write) {
     unfinished.add(write);
     if (unfinished.size() == 1) {
-      restart();
+      startChain();
     } else {
       append(write);
     }
@@ -76,14 +76,14 @@ final class WriteOrder implements Executor {
     return !unfinished.isEmpty() && unfinished.iterator().next().lacksSpace();
   }
 
-  /** Holds back new writes until the next {@link #restart}. */
-  void interrupt(@Nullable WireError error) {
+  /** Holds back new writes until the next {@link #startChain}. */
+  void breakChain(@Nullable WireError error) {
     broken = true;
     cause = error;
   }
 
   /** Sends all unfinished writes as a new chain. */
-  void restart() {
+  void startChain() {
     broken = false;
     last = 0;
     List.copyOf(unfinished).forEach(this::append);
@@ -91,7 +91,7 @@ final class WriteOrder implements Executor {
 
   private void append(PendingCall write) {
     if (broken) {
-      write.hold(cause);
+      write.awaitNextChain(cause);
     } else {
       last = write.sendAfter(last);
     }

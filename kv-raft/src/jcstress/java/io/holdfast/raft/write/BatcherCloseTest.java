@@ -43,7 +43,7 @@ public class BatcherCloseTest {
   private volatile CompletableFuture<Outcome> second;
 
   public BatcherCloseTest() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
   }
 
   private void answer(Batch batch) {

@@ -28,7 +28,7 @@ public class BatcherOrderTest {
       new Batcher(BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, () -> true, this::seal);
 
   public BatcherOrderTest() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
   }
 
   private void seal(Batch batch) {

@@ -39,7 +39,7 @@ public class ForwarderEndTest {
 
   public ForwarderEndTest() {
     forwarder.follow(new Member(2, 0), 1);
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     answer = batcher.submit(BatcherActors.command(1));
   }
 

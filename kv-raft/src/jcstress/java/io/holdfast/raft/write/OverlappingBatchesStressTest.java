@@ -35,7 +35,7 @@ public class OverlappingBatchesStressTest {
   private final Batch second;
 
   public OverlappingBatchesStressTest() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     for (int i = 0; i < 10; i++) {
       batcher.submit(BatcherActors.command(1));
       Batch batch = sent.remove();
@@ -51,7 +51,7 @@ public class OverlappingBatchesStressTest {
     batcher.submit(BatcherActors.command(2), 100, chain);
     second = sent.remove();
     batcher.submit(BatcherActors.command(3), 100, chain);
-    batcher.lead(2);
+    batcher.dispatchIn(2);
   }
 
   @Actor

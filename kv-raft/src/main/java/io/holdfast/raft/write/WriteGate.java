@@ -59,11 +59,11 @@ final class WriteGate {
     return term;
   }
 
-  void lead(long newTerm) {
+  void setTerm(long newTerm) {
     term = newTerm;
   }
 
-  void follow() {
+  void clearTerm() {
     term = 0;
   }
 

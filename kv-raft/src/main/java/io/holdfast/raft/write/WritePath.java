@@ -130,19 +130,19 @@ public final class WritePath {
   public void leading(long term) {
     // Requeue unwritten forwarded batches first, to preserve their order.
     forwarder.leading(term);
-    batcher.lead(term);
+    batcher.dispatchIn(term);
   }
 
   /** Starts forwarding writes to {@code leader}. */
   public void following(Member leader, long term) {
     forwarder.follow(leader, term);
-    batcher.lead(term);
+    batcher.dispatchIn(term);
   }
 
   /** Holds writes until a leader is known. */
   public void leaderless() {
     forwarder.clearLeader();
-    batcher.follow();
+    batcher.holdUntilLeader();
   }
 
   /** Called on the apply thread after each entry. */

@@ -56,7 +56,7 @@ class BatcherTest {
       var struck =
           new Batcher(SMALL, new WaitLimit(clock, Duration.ofSeconds(4)), () -> true, sealed::add);
       sealed.clear();
-      struck.lead(1);
+      struck.dispatchIn(1);
       clock.failAfter(step);
       OneErrorScheduler.contain(() -> struck.submit(put("a")));
       if (!clock.disarm()) {
@@ -73,7 +73,7 @@ class BatcherTest {
 
   @Test
   void shouldDispatchASingleCommandImmediately() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
 
     batcher.submit(put("a"));
 
@@ -82,7 +82,7 @@ class BatcherTest {
 
   @Test
   void shouldFillTheNextBatchWhileThePreviousOneCommits() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b", "c");
     assertEquals(List.of(List.of("a")), keys());
 
@@ -93,7 +93,7 @@ class BatcherTest {
 
   @Test
   void shouldSplitCommandsThatExceedOneBatch() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b", "c", "d");
     var tick = new Command.AdvanceTime(1);
     batcher.submit(tick);
@@ -107,7 +107,7 @@ class BatcherTest {
 
   @Test
   void shouldPutTheTimeAdvanceCommandLastInItsBatch() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     batcher.submit(put("first"));
     batcher.submitLast(new Command.AdvanceTime(1));
     batcher.submitLast(new Command.AdvanceTime(1));
@@ -120,7 +120,7 @@ class BatcherTest {
 
   @Test
   void shouldAnswerEachCommandWithItsOwnOutcome() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var first = batcher.submit(put("a"));
     Outcome written = new Outcome.Written(1, 7, 1, false);
 
@@ -132,7 +132,7 @@ class BatcherTest {
   @Test
   @Tag("G35")
   void shouldRejectExcessWritesButReserveRoomForRenewalsAndReleases() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b", "c", "d");
 
     assertInstanceOf(OverloadedException.class, failure(batcher.submit(put("e"))));
@@ -153,7 +153,7 @@ class BatcherTest {
   @Test
   @Tag("G35")
   void shouldAcceptCommandsAgainOnceSomeComplete() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b", "c", "d");
 
     batcher.applied(sealed.get(0), List.of(new Outcome.Removed(0)));
@@ -170,7 +170,7 @@ class BatcherTest {
     assertEquals(List.of(), sealed);
     assertInstanceOf(UnavailableException.class, batcher.refusal());
 
-    batcher.lead(7);
+    batcher.dispatchIn(7);
 
     assertEquals(List.of(List.of("a", "b", "c")), keys());
     assertEquals(7, sealed.get(0).term());
@@ -179,14 +179,14 @@ class BatcherTest {
   @Test
   @Tag("G6")
   void shouldKeepQueuedCommandsAcrossALeaderChange() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b");
 
-    batcher.follow();
+    batcher.holdUntilLeader();
     batcher.failed(sealed.get(0), () -> new IndeterminateException("stepped down"));
     submit("c");
     assertEquals(1, sealed.size());
-    batcher.lead(2);
+    batcher.dispatchIn(2);
 
     assertEquals(List.of(List.of("a"), List.of("b", "c")), keys());
     assertEquals(2, sealed.get(1).term());
@@ -196,13 +196,13 @@ class BatcherTest {
   @Test
   @Tag("G6")
   void shouldRequeueUnwrittenCommandsAheadOfLaterOnes() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var first = batcher.submit(put("a"));
     submit("b", "c");
-    batcher.follow();
+    batcher.holdUntilLeader();
 
     batcher.retry(sealed.get(0));
-    batcher.lead(2);
+    batcher.dispatchIn(2);
 
     assertEquals(List.of(List.of("a"), List.of("a", "b", "c")), keys());
     batcher.applied(sealed.get(1), Collections.nCopies(3, new Outcome.Written(1, 7, 1, false)));
@@ -225,7 +225,7 @@ class BatcherTest {
 
     assertInstanceOf(UnavailableException.class, failure(old));
     assertFalse(young.isDone());
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     assertEquals(List.of(List.of("b")), keys());
   }
 
@@ -235,7 +235,7 @@ class BatcherTest {
     var old = batcher.submit(put("a"));
     time.advance(waitLimit.timeout().dividedBy(2));
     var young = batcher.submit(put("b"));
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     time.advance(waitLimit.timeout().dividedBy(2));
 
     batcher.retry(sealed.get(0));
@@ -248,7 +248,7 @@ class BatcherTest {
 
   @Test
   void shouldNotRequeueUnwrittenCommandsAfterStop() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var first = batcher.submit(put("a"));
     batcher.pause(new UnavailableException("the disk is full"));
     assertInstanceOf(IndeterminateException.class, failure(first));
@@ -260,7 +260,7 @@ class BatcherTest {
 
   @Test
   void shouldAcceptRenewalsButRejectPutsWhenTheDiskIsNearlyFull() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     roomToGrow = false;
 
     assertInstanceOf(UnavailableException.class, failure(batcher.submit(put("a"))));
@@ -269,7 +269,7 @@ class BatcherTest {
 
   @Test
   void shouldFailSentCommandsAsIndeterminateAndQueuedOnesAsUnavailableOnStop() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var handedOver = batcher.submit(put("a"));
     var waiting = batcher.submit(put("b"));
 
@@ -282,7 +282,7 @@ class BatcherTest {
 
   @Test
   void shouldFailEachCallerWithASeparateExceptionInstance() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     batcher.submit(put("a"));
     var second = batcher.submit(put("b"));
     var third = batcher.submit(put("c"));
@@ -299,7 +299,7 @@ class BatcherTest {
 
   @Test
   void shouldNotAcknowledgeAfterAStop() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var handedOver = batcher.submit(put("a"));
     batcher.stop(new UnavailableException("the disk failed")).run();
 
@@ -310,7 +310,7 @@ class BatcherTest {
 
   @Test
   void shouldRejectWhilePausedAndResumeAfterwards() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var waitsForSpace = batcher.submit(put("a"));
     batcher.pause(new UnavailableException("the disk is full"));
 
@@ -326,7 +326,7 @@ class BatcherTest {
   /** Otherwise a follower would have two batches in flight, which could be reordered. */
   @Test
   void shouldDelayTheNextBatchUntilPriorityCommandsOfARejectedBatchCommit() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     submit("a", "b");
     batcher.submit(renewal("lease"));
     batcher.committed(sealed.get(0));
@@ -343,7 +343,7 @@ class BatcherTest {
   @Tag("G51")
   void shouldFailTheRestOfAChainWhenOneOfItsWritesFails() {
     Sender chain = Sender.client().newChain();
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     batcher.submit(put("a"), 100, chain);
     var queued = batcher.submit(put("b"), 100, chain);
     batcher.submit(put("other"));
@@ -359,7 +359,7 @@ class BatcherTest {
   @Tag("G51")
   void shouldFailTheRestOfAChainWhoseBatchIsRejectedWhileClosing() throws Exception {
     Sender chain = Sender.client().newChain();
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var rejected = batcher.submit(put("a"), 100, chain);
     var queued = batcher.submit(put("b"), 100, chain);
     batcher.submit(put("other"));
@@ -380,7 +380,7 @@ class BatcherTest {
     batcher.submit(put("a"), 100, chain);
     var delete = batcher.submit(Command.Write.of("bucket", Operation.Delete.of("a")), 100, chain);
     batcher.submit(renewal("own"));
-    batcher.lead(1);
+    batcher.dispatchIn(1);
 
     Batch vital = batcher.refuseGrowth(sealed.get(0), () -> new UnavailableException("no room"));
 
@@ -390,7 +390,7 @@ class BatcherTest {
 
   @Test
   void shouldContinueAfterARejectedBatch() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     var rejected = batcher.submit(put("a"));
     batcher.submit(put("b"));
 
@@ -414,7 +414,7 @@ class BatcherTest {
                 throw new OutOfMemoryError("planted");
               }
             });
-    choking.lead(1);
+    choking.dispatchIn(1);
 
     var first = choking.submit(put("a"));
     var second = choking.submit(put("b"));
@@ -427,7 +427,7 @@ class BatcherTest {
 
   @Test
   void shouldReturnFromDrainAtOnceWhenIdle() throws InterruptedException {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
     batcher.submit(put("a"));
     batcher.applied(sealed.get(0), List.of(new Outcome.Removed(0)));
 

@@ -124,7 +124,7 @@ class CommitDelayTest {
               delays ? time : null,
               () -> true,
               batch -> time.schedule(commit, () -> finish(batch)));
-      batcher.lead(1);
+      batcher.dispatchIn(1);
     }
 
     void finish(Batch batch) {

@@ -73,7 +73,7 @@ class ForwarderTest {
   @BeforeEach
   void follow() {
     forwarder.follow(LEADER, 3);
-    batcher.lead(3);
+    batcher.dispatchIn(3);
   }
 
   private CompletableFuture<Outcome> submit() {
@@ -133,7 +133,7 @@ class ForwarderTest {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
     forwarder.follow(new Member(3, 0), 4);
-    batcher.lead(4);
+    batcher.dispatchIn(4);
     time.advance(Forwarder.RETRY_DELAY);
     assertEquals(1, asked.size(), "it may still be met");
 
@@ -194,7 +194,7 @@ class ForwarderTest {
     time.advance(Forwarder.RETRY_DELAY);
     asked.get(2).answer().notSent("no connection");
     forwarder.clearLeader();
-    batcher.follow();
+    batcher.holdUntilLeader();
     time.advance(PATIENCE);
     batcher.expireOverdue();
 
@@ -209,7 +209,7 @@ class ForwarderTest {
     var unsent = submit();
     time.advance(PATIENCE.multipliedBy(3).dividedBy(4));
     forwarder.follow(new Member(3, 0), 4);
-    batcher.lead(4);
+    batcher.dispatchIn(4);
     time.advance(PATIENCE.dividedBy(4).minus(Forwarder.RETRY_DELAY));
     tick();
     assertFalse(unsent.isDone(), "before its time");
@@ -262,7 +262,7 @@ class ForwarderTest {
     time.advance(Forwarder.RETRY_DELAY);
     asked.get(1).answer().notSent("no connection");
     forwarder.clearLeader();
-    batcher.follow();
+    batcher.holdUntilLeader();
     time.advance(PATIENCE);
     batcher.expireOverdue();
     assertFalse(answer.isDone());
@@ -302,7 +302,7 @@ class ForwarderTest {
     forwarder.follow(LEADER, 4);
     var answer = submit();
     assertEquals(List.of(), asked);
-    batcher.lead(4);
+    batcher.dispatchIn(4);
     time.advance(Forwarder.RETRY_DELAY);
 
     assertEquals(4, asked.get(0).request().term());

@@ -70,7 +70,7 @@ class LeaderWithoutRoomTest {
     var second = follower.submit(renewal("lease2"));
 
     forwarder.follow(new Member(2, 0), 3);
-    follower.lead(3);
+    follower.dispatchIn(3);
 
     var why = assertThrows(CompletionException.class, put::join).getCause();
     assertInstanceOf(UnavailableException.class, why);

@@ -75,7 +75,7 @@ class WriteBacklogTest {
 
   @BeforeEach
   void lead() {
-    batcher.lead(1);
+    batcher.dispatchIn(1);
   }
 
   @AfterEach

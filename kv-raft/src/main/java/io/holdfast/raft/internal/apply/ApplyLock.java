@@ -34,6 +34,15 @@ final class ApplyLock {
     }
   }
 
+  /** Like {@link #apply}, for a step without a result. */
+  void run(Runnable step) {
+    apply(
+        () -> {
+          step.run();
+          return true;
+        });
+  }
+
   /** Runs a query between two steps. */
   <T> CompletableFuture<T> query(Supplier<T> query) {
     var asked = new Query<>(query);

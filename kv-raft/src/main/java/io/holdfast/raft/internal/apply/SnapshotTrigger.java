@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class SnapshotTrigger {
   /** Takes a snapshot asynchronously and runs the callback on success or failure. */
   @FunctionalInterface
-  public interface Taker {
-    void take(Runnable over);
+  public interface SnapshotAction {
+    void start(Runnable done);
   }
 
   private static final Log logger = Log.of(SnapshotTrigger.class);
 
   private final long everyBytes;
   private final long everyEntries;
-  private final Taker taker;
+  private final SnapshotAction action;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private volatile long lastBytes;
   private long bytes;
   private long entries;
 
-  public SnapshotTrigger(long everyBytes, long everyEntries, Taker taker) {
+  public SnapshotTrigger(long everyBytes, long everyEntries, SnapshotAction action) {
     this.everyBytes = everyBytes;
     this.everyEntries = everyEntries;
-    this.taker = taker;
+    this.action = action;
   }
 
   /** Records the size of a completed snapshot. Thread-safe. */
@@ -50,7 +50,7 @@ public final class SnapshotTrigger {
   /** Starts a snapshot. A failure must not affect the apply thread or later snapshots. */
   private void take() {
     try {
-      taker.take(() -> inFlight.set(false));
+      action.start(() -> inFlight.set(false));
     } catch (RuntimeException | Error e) {
       inFlight.set(false);
       logger.error("Could not start a snapshot; retrying when the next one is due", e);

@@ -2,7 +2,7 @@ package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.raft.internal.apply.SnapshotTrigger.Taker;
+import io.holdfast.raft.internal.apply.SnapshotTrigger.SnapshotAction;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -18,12 +18,12 @@ public final class SpaceReclaimer {
 
   private final Clock clock;
   private final BooleanSupplier hasRoom;
-  private final Taker reclaim;
+  private final SnapshotAction reclaim;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private Duration wait = Duration.ZERO;
   private long last;
 
-  public SpaceReclaimer(Clock clock, BooleanSupplier hasRoom, Taker reclaim) {
+  public SpaceReclaimer(Clock clock, BooleanSupplier hasRoom, SnapshotAction reclaim) {
     this.clock = clock;
     this.hasRoom = hasRoom;
     this.reclaim = reclaim;
@@ -40,7 +40,7 @@ public final class SpaceReclaimer {
     if (due && inFlight.compareAndSet(false, true)) {
       last = now;
       wait = nextBackoff();
-      reclaim.take(() -> inFlight.set(false));
+      reclaim.start(() -> inFlight.set(false));
     }
   }
 

@@ -54,15 +54,15 @@ final class PlanWatch implements ReopeningWatch.Listener {
    * Reserves the share of a leaving member, which must be the only one watched. The planner does
    * the same, but there is none if all workers stop. A failure only lengthens the reservation.
    *
-   * @param life what the member lists; its start counts even if no planner has seen it
+   * @param ownList what the member lists; its start counts even if no planner has seen it
    */
-  CompletableFuture<?> reserve(String member, PartitionList life) {
+  CompletableFuture<?> reserve(String member, PartitionList ownList) {
     PartitionList share = shares.get(member);
     if (bucket == null || share == null || share.restartDelay().isZero()) {
       return CompletableFuture.completedFuture(null);
     }
     var now = context.options().scheduler().clock().wallTime();
-    var reserved = life.share(share.partitions(), share).reservedFrom(now);
+    var reserved = ownList.share(share.partitions(), share).reservedFrom(now);
     return bucket
         .updateAsync(context.keys().plan(member), reserved.write(), entryRevision)
         .handle((revision, error) -> null)

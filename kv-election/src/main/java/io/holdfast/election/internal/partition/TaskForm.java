@@ -23,4 +23,9 @@ record TaskForm(
   interface Call {
     boolean run(String partition, Hold hold, StoppableTask.Stop stop) throws Exception;
   }
+
+  /** Returns whether one call lasts for the whole term, instead of being repeated. */
+  boolean isLongRunning() {
+    return idlePause == null;
+  }
 }

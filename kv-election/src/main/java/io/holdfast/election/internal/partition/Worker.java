@@ -32,11 +32,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows its stored share: it campaigns for the mutex of each partition in it, and closes the
- * candidacy of each other one. Every event leads to {@link #advance}, which compares the two. It
- * keeps working on a partition that has left its share until a successor has queued for it.
+ * One process's part in a set of partitions. The planner, which is one of the workers, stores a
+ * <em>share</em> of the partitions for each. This worker keeps a {@link Claim}, a campaign for the
+ * partition's mutex, for each partition in its share, and closes the others. Every event leads to
+ * {@link #advance}, which compares the share with the claims. The worker keeps working on a
+ * partition that has left its share until a successor has queued for it.
  *
- * <p>Thread-safe: state changes only in the mailbox.
+ * <p>Thread-safe: other threads change only flags and the known partitions. All other state changes
+ * in the mailbox.
  */
 public final class Worker implements PartitionWorker, Supervisor.Client {
   private static final Log log = Log.of(Worker.class);
@@ -45,19 +48,25 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final WorkerContext context;
   private final WorkerSpec spec;
   private final KnownPartitions known;
-  private final PartitionList life;
+
+  /** The restart delay and start time that this worker stores with each list of partitions. */
+  private final PartitionList ownList;
+
   private final Membership<Set<String>> membership;
   private final PlanWatch share;
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
-  private final AtomicBoolean queued = new AtomicBoolean();
+  private final AtomicBoolean advanceQueued = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private @Nullable TermLoop planning;
+  private @Nullable TermLoop plannerCandidacy;
 
   /** The planner of the last term, which judges nobody once it has stopped. */
   private @Nullable Planner planner;
 
-  private @Nullable CompletableFuture<?> left;
-  private @Nullable Membership<Notes> noting;
+  /** Completes when the worker has left its groups and the election. Null until it closes. */
+  private @Nullable CompletableFuture<?> departure;
+
+  /** Publishes the worker's trouble, such as failing tasks. Null while there is none. */
+  private @Nullable Membership<Notes> notesMembership;
 
   /** The partitions outside the share that wait for a successor. */
   private final List<Claim> kept = new ArrayList<>();
@@ -78,8 +87,8 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     this.known = new KnownPartitions(context.keys(), spec.partitions());
     // Truncated as in the store, to compare equal with what is read from there.
     Instant started = context.options().scheduler().clock().wallTime().truncatedTo(MILLIS);
-    this.life = new PartitionList(Set.of(), spec.restartDelay(), null, started, 0);
-    Function<Set<String>, Bytes> format = names -> life.with(names, null).write();
+    this.ownList = new PartitionList(Set.of(), spec.restartDelay(), null, started, 0);
+    Function<Set<String>, Bytes> format = names -> ownList.with(names, null).write();
     this.membership =
         new Membership<>(context, context.group(), spec.id(), "join the workers", format);
     this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
@@ -99,13 +108,13 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   private void changed() {
-    if (queued.compareAndSet(false, true)) {
+    if (advanceQueued.compareAndSet(false, true)) {
       context.supervisor().mailbox().execute(this::advance);
     }
   }
 
   private void advance() {
-    queued.set(false);
+    advanceQueued.set(false);
     if (closed.isDone()) {
       return;
     }
@@ -122,9 +131,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   private void participate() {
-    if (planning == null) {
+    if (plannerCandidacy == null) {
       var terms = new TermRuns((loop, term) -> planner = new Planner(context, term));
-      planning =
+      plannerCandidacy =
           client.campaign(Role.planner(set()), spec.plannerValue(), terms, context.supervisor());
     }
     membership.set(known.snapshot());
@@ -133,26 +142,26 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (view != null) {
       assigned = view.shareOf(id());
     }
-    Set<String> able = suspended ? Set.of() : known.snapshot();
-    releaseAllBut(able);
+    Set<String> eligible = suspended ? Set.of() : known.snapshot();
+    releaseAllBut(eligible);
     assigned.stream()
-        .filter(partition -> !claims.containsKey(partition) && able.contains(partition))
+        .filter(partition -> !claims.containsKey(partition) && eligible.contains(partition))
         .sorted()
         .forEach(partition -> claims.put(partition, new Claim(partition, spec, client, context)));
   }
 
   /**
-   * Keeps the partitions in {@code able} that are assigned or running. A claim stays until its task
-   * has returned, so this worker never runs a partition twice.
+   * Keeps the partitions in {@code eligible} that are assigned or running. A claim stays until its
+   * task has returned, so this worker never runs a partition twice.
    */
-  private void releaseAllBut(Set<String> able) {
+  private void releaseAllBut(Set<String> eligible) {
     kept.clear();
     claims.values().removeIf(claim -> claim.released != null && claim.released.isDone());
     for (Claim claim : claims.values()) {
-      if (claim.released != null || !able.contains(claim.partition)) {
+      if (claim.released != null || !eligible.contains(claim.partition)) {
         release(claim);
       } else if (assigned.contains(claim.partition)) {
-        claim.misses = 0;
+        claim.failedSearches = 0;
       } else if (claim.isOwned()) {
         kept.add(claim);
       } else {
@@ -195,7 +204,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       if (awaitedLocks.contains(lock)) {
         release(claim);
       } else if (searchedLocks.contains(lock)) {
-        claim.misses++;
+        claim.failedSearches++;
       }
     }
   }
@@ -210,52 +219,56 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     }
     // The first search may precede the ticket of a healthy successor.
     kept.stream()
-        .filter(claim -> claim.misses > 1)
+        .filter(claim -> claim.failedSearches > 1)
         .forEach(claim -> all.add(new Notes.Note(Notes.Kind.KEPT, claim.partition, "")));
     if (all.isEmpty()) {
       var unused = withdrawNotes();
       return;
     }
-    if (noting == null) {
-      noting =
+    if (notesMembership == null) {
+      notesMembership =
           new Membership<>(
               context, context.notes(), client.newId(), "report the trouble", Notes::write);
     }
-    noting.set(new Notes(set(), id(), all));
+    notesMembership.set(new Notes(set(), id(), all));
   }
 
   private CompletableFuture<?> withdrawNotes() {
-    Membership<Notes> ending = noting;
-    noting = null;
+    Membership<Notes> ending = notesMembership;
+    notesMembership = null;
     return ending == null ? CompletableFuture.completedFuture(null) : ending.leave();
   }
 
   private void leave() {
-    if (left == null) {
-      var reserved = share.reserve(id(), life);
+    if (departure == null) {
+      var reserved = share.reserve(id(), ownList);
       share.close();
       assigned = Set.of();
-      var resigned = planning == null ? CompletableFuture.completedFuture(null) : planning.close();
-      left = CompletableFuture.allOf(reserved, resigned, membership.leave());
-      context.when(left, this::changed);
+      var resigned =
+          plannerCandidacy == null
+              ? CompletableFuture.completedFuture(null)
+              : plannerCandidacy.close();
+      departure = CompletableFuture.allOf(reserved, resigned, membership.leave());
+      context.when(departure, this::changed);
     }
     releaseAllBut(Set.of());
-    if (claims.isEmpty() && noting != null) {
+    if (claims.isEmpty() && notesMembership != null) {
       // The notes stay until now, to show that the tasks are within their grace period.
-      left = CompletableFuture.allOf(left, withdrawNotes());
-      context.when(left, this::changed);
+      departure = CompletableFuture.allOf(departure, withdrawNotes());
+      context.when(departure, this::changed);
     }
-    if (left.isDone() && claims.isEmpty()) {
+    if (departure.isDone() && claims.isEmpty()) {
       context.supervisor().close();
       client.unregister(this);
-      // On another thread if there still is one, because dependent stages may block.
+      // On another thread, because dependent stages may block. The new mailbox is used only
+      // because it falls back to this thread if the scheduler has closed.
       new Mailbox(context.options().scheduler()).execute(() -> closed.complete(null));
     }
   }
 
   @Override
   public void recover(Error cause) {
-    queued.set(false);
+    advanceQueued.set(false);
     forEachCandidacy(candidacy -> candidacy.recover(cause));
   }
 
@@ -271,8 +284,8 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void forEachCandidacy(Consumer<Supervisor.Client> action) {
     claims.values().forEach(claim -> action.accept(claim.candidacy));
-    if (planning != null) {
-      action.accept(planning);
+    if (plannerCandidacy != null) {
+      action.accept(plannerCandidacy);
     }
   }
 

@@ -24,26 +24,26 @@ record WorkerContext(
     Group notes,
     Supplier<CompletableFuture<Bucket>> bucket,
     Supervisor supervisor) {
-  private static final Duration MAX_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TTL_CAP = Duration.ofSeconds(10);
 
   /** Returns the unit of all waiting times: one lease TTL, but at most ten seconds. */
-  static long patienceNanos(LocksOptions options) {
-    return Math.min(options.leaseTtl().toNanos(), MAX_PATIENCE.toNanos());
+  static long cappedTtlNanos(LocksOptions options) {
+    return Math.min(options.leaseTtl().toNanos(), TTL_CAP.toNanos());
   }
 
   /** Returns a waiting time, which a lease TTL under ten seconds shortens in proportion. */
   static long scaledNanos(LocksOptions options, Duration time) {
-    return patienceNanos(options) * time.toMillis() / MAX_PATIENCE.toMillis();
+    return cappedTtlNanos(options) * time.toMillis() / TTL_CAP.toMillis();
   }
 
   /** Returns how long a partition may go without success: one minute by default. */
-  static long longNanos(LocksOptions options) {
-    return 6 * patienceNanos(options);
+  static long successTimeoutNanos(LocksOptions options) {
+    return 6 * cappedTtlNanos(options);
   }
 
   /** Returns how far apart two failures may be to count as a series: five minutes by default. */
-  static long memoryNanos(LocksOptions options) {
-    return 30 * patienceNanos(options);
+  static long failureMemoryNanos(LocksOptions options) {
+    return 30 * cappedTtlNanos(options);
   }
 
   void run(Runnable task) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Headers;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.protocol.Message;
+import io.holdfast.net.protocol.internal.ExtensionNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestScope {
   private static final String API = "$JS.API.";
   private static final String KEYS = "$KV.";
-  private static final String EXTENSION = "$HOLDFAST.API.";
+  private static final String EXTENSION = ExtensionNames.PREFIX;
   private static final String ACKS = "$JS.ACK.";
 
   private RequestScope() {}

@@ -6,6 +6,7 @@ import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.protocol.Message;
+import io.holdfast.net.protocol.internal.ExtensionNames;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     Identity user = requester.identity();
     if (user == null
         || user.equals(Identity.ANYONE)
-        || !request.subject().startsWith("$HOLDFAST.API.")) {
+        || !request.subject().startsWith(ExtensionNames.PREFIX)) {
       router.send(answer);
     } else {
       router.sendPrivately(answer, user.permissions());

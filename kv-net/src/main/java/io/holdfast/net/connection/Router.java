@@ -6,6 +6,7 @@ import io.holdfast.kv.time.Clock;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.connection.internal.BulkBudget;
 import io.holdfast.net.protocol.Message;
+import io.holdfast.net.protocol.internal.ExtensionNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -149,7 +150,7 @@ public final class Router {
 
   /** A Holdfast client sends this request first on every connection. */
   private static void noteHealthCheck(Connection from, Message message) {
-    if (message.subject().equals("$HOLDFAST.API.INFO")) {
+    if (message.subject().equals(ExtensionNames.INFO)) {
       from.markCheckingHealth();
     }
   }

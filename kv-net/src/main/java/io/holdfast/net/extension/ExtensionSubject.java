@@ -1,5 +1,6 @@
 package io.holdfast.net.extension;
 
+import io.holdfast.net.protocol.internal.ExtensionNames;
 import java.util.Optional;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Optional;
  */
 public record ExtensionSubject(Verb verb, String bucket) {
   /** The prefix of all extension subjects. */
-  public static final String PREFIX = "$HOLDFAST.API.";
+  public static final String PREFIX = ExtensionNames.PREFIX;
 
   /** The operations of the extension. */
   public enum Verb {

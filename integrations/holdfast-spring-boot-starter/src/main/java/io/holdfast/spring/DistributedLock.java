@@ -20,37 +20,45 @@ import org.springframework.core.annotation.AliasFor;
  * }
  * </code></pre>
  *
- * <p>The lock is acquired before the method's transaction begins. It is released when the method
- * has returned, the database transactions that are active in it have ended, and a {@link
- * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. A method
- * that returns a {@code Mono} is always {@link #async}. Nested calls on one thread, or in one
- * {@code Mono}, share the lock. As with {@code @Transactional}, a call on {@code this} is not
- * intercepted.
+ * <h2>When the lock is held</h2>
+ *
+ * <p>The lock is acquired before the method's transaction begins, and before Spring's retry and
+ * method security interceptors run. It opens no database connection and causes no flush. It is
+ * released when the method has returned, the database transactions that are active in it have
+ * ended, and a {@link java.util.concurrent.CompletionStage} or {@code Mono} that it returned has
+ * completed. As with {@code @Transactional}, a call on {@code this} is not intercepted.
+ *
+ * <h2>Timeouts and lost locks</h2>
  *
  * <p>A call throws {@link io.holdfast.locks.LockTimeoutException} if the lock is not granted in
  * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran. A
  * transaction rolls back if the lock is known to be lost when it commits, and the exception's
- * {@code outcome} says whether the work was committed.
+ * {@code outcome} says whether the work was committed. A fenced method succeeds once its own
+ * transaction has committed, even if the lock is lost at that moment.
  *
- * <p>Nested calls that share a lock run one at a time. An {@code async} method stays on the
- * caller's thread if the caller has a transaction or already holds the lock. A fenced method
- * succeeds once its own transaction has committed, even if the lock is lost at that moment.
+ * <h2>Lock names</h2>
  *
  * <p>An expression in the {@link #name} may refer to arguments and beans. It should yield a simple
  * value, such as an order ID. The call fails if the expression's result is null, a set or a map, or
  * if it includes an object that does not override {@code toString}. A list names one lock, not one
  * per element.
  *
- * <p>The lock is acquired before Spring's retry and method security interceptors run. It opens no
- * database connection and causes no flush. A nested call through {@code Locks} or {@code
- * LockRegistry} cannot share it.
+ * <h2>Nested calls</h2>
  *
- * <p>Each subscription to a returned {@code Mono} acquires the lock. Such a method, or one with
- * {@code async = true}, normally starts on one of Holdfast's threads, without the caller's
- * thread-local values, such as the security context. If a subscriber cancels a {@code Mono} that is
- * in a transaction, the transaction rolls back after up to 1 s. Any other {@code Mono} may finish
- * under the lock for up to {@code holdfast.lease-ttl}, and a {@code CompletionStage} always does.
- * Losing the lock cancels a {@code Mono} or an {@code async} stage that has not begun to commit.
+ * <p>Nested calls on one thread, or in one {@code Mono}, share the lock and run one at a time. A
+ * nested call through {@code Locks} or {@code LockRegistry} cannot share it.
+ *
+ * <h2>Asynchronous methods</h2>
+ *
+ * <p>A method that returns a {@code Mono} is always {@link #async}, and each subscription acquires
+ * the lock. Such a method, or one with {@code async = true}, normally starts on one of Holdfast's
+ * threads, without the caller's thread-local values, such as the security context. An {@code async}
+ * method stays on the caller's thread if the caller has a transaction or already holds the lock.
+ *
+ * <p>If a subscriber cancels a {@code Mono} that is in a transaction, the transaction rolls back
+ * after up to 1 s. Any other {@code Mono} may finish under the lock for up to {@code
+ * holdfast.lease-ttl}, and a {@code CompletionStage} always does. Losing the lock cancels a {@code
+ * Mono} or an {@code async} stage that has not begun to commit.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -40,6 +40,12 @@ final class ConnectRound<C extends ServerConnection> {
     /** Called before each attempt, so that the owner can cancel a round that it no longer needs. */
     void cancelIfObsolete();
 
+    /** Returns whether an attempt at {@code endpoint} would only add load, and is left out. */
+    boolean isRedundant(Endpoint endpoint);
+
+    /** Returns whether a node that has accepted, but not greeted, counts as logging in. */
+    boolean waitsForGreeting();
+
     /** Called once every attempt has started, and again when all have ended. */
     void exhausted(ConnectRound<C> round);
   }
@@ -207,6 +213,7 @@ final class ConnectRound<C extends ServerConnection> {
   private @Nullable Endpoint takeNext() {
     waiting.removeIf(endpoint -> seen.contains(endpoint.key()));
     waiting.removeIf(context.servers()::isOutdated);
+    waiting.removeIf(owner::isRedundant);
     Endpoint next =
         waiting.stream()
             .min(
@@ -237,7 +244,10 @@ final class ConnectRound<C extends ServerConnection> {
           if (newest != connection) {
             return;
           }
-          if (connection.progress() > 0 && intervals < INTERVALS_AFTER_GREETING) {
+          boolean loggingIn =
+              connection.progress() > 0
+                  || (owner.waitsForGreeting() && isAcceptedByNode(connection));
+          if (loggingIn && intervals < INTERVALS_AFTER_GREETING) {
             awaitTurn(connection, interval, intervals + 1);
           } else {
             if (connection.progress() == 0) {
@@ -299,16 +309,15 @@ final class ConnectRound<C extends ServerConnection> {
     return attempts.keySet().stream().filter(connection -> connection.progress() > 0).count();
   }
 
-  /**
-   * Returns the URLs of the attempts younger than {@code age} that a node has accepted, but not
-   * greeted. Behind any other address, the next attempt may reach another node.
-   */
-  Stream<String> awaitingGreeting(Duration age) {
+  /** Returns the attempts in progress that a node has accepted, if younger than {@code age}. */
+  Stream<C> acceptedByNodes(Duration age) {
     return attempts.keySet().stream()
-        .filter(connection -> connection.progress() == 0 && connection.isAccepted())
-        .filter(connection -> context.servers().isNode(connection.endpoint().url()))
-        .filter(connection -> age(connection).compareTo(age) < 0)
-        .map(connection -> connection.endpoint().url().toString());
+        .filter(connection -> isAcceptedByNode(connection) && age(connection).compareTo(age) < 0);
+  }
+
+  /** Behind any other address than a node's, the next attempt may reach another node. */
+  private boolean isAcceptedByNode(C connection) {
+    return connection.isAccepted() && context.servers().isNode(connection.endpoint().url());
   }
 
   /** Returns whether a result is still to come. */

@@ -3,11 +3,13 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -61,6 +63,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     final Reason firstReason;
     Reason reason;
     Overdue.@Nullable Renewal renewal;
+    int roundsStarted;
 
     /** The round after which the next one has yet to be scheduled. */
     @Nullable ConnectRound<C> newest;
@@ -117,6 +120,12 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
+  private @Nullable Endpoint inUse;
+
+  /** The key of the node that last stopped responding, or empty. */
+  private String silentNode = "";
+
+  private long silentNanos;
 
   /** Whether a slow login to the current server leaves only searches for an outage. */
   private boolean pausesLogins;
@@ -167,6 +176,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Search begun = begin(why);
     if (begun == null) {
       return;
+    }
+    if (why == Reason.SILENT) {
+      silentNode = nodeInUse();
+      silentNanos = now();
     }
     // A server that closes each connection at once must not cause a tight loop.
     if (why == Reason.CLOSED && now() - lastUseNanos < FailoverTiming.DEFAULT.toNanos()) {
@@ -251,6 +264,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     rounds.add(round);
     firstRetry.roundStarted(now());
     owner.newest = round;
+    owner.roundsStarted++;
     round.start(urls);
   }
 
@@ -281,10 +295,52 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (owner.firstReason != Reason.CLOSED) {
       return 0;
     }
-    Duration age = limit.multipliedBy(context.slowness().isSlow() ? 2 : 1);
-    long count = rounds.stream().flatMap(round -> round.awaitingGreeting(age)).distinct().count();
+    long count = countNodes(acceptedByNodes().filter(each -> each.progress() == 0));
     // A hung minority alone must not reach the limit on logins.
     return Math.max(0, count - Math.max(0, context.servers().nodes() / 2 - 1));
+  }
+
+  private Stream<C> acceptedByNodes() {
+    Duration age = limit.multipliedBy(context.slowness().isSlow() ? 2 : 1);
+    return rounds.stream().flatMap(round -> round.acceptedByNodes(age));
+  }
+
+  private long countNodes(Stream<C> attempts) {
+    return attempts.map(each -> each.endpoint().url().toString()).distinct().count();
+  }
+
+  /**
+   * If a majority has accepted, one of them is merely busy, or the cluster cannot work anyway. A
+   * stalled proxy accepts too, so an outage allows that wait only in its first round.
+   */
+  @Override
+  public boolean waitsForGreeting() {
+    if (search == null || !search.reason.repeats()) {
+      return search != null && search.reason.isThrottled() && context.slowness().isSlow();
+    }
+    long others = countNodes(acceptedByNodes().filter(each -> !isNodeInUse(each.endpoint())));
+    return search.roundsStarted == 1 && others > context.servers().nodes() / 2;
+  }
+
+  /** A working majority includes another node than one that is unready, or was just silent. */
+  @Override
+  public boolean isRedundant(Endpoint endpoint) {
+    if (search == null || !search.reason.isThrottled() || !context.servers().isAtOwnStore()) {
+      return false;
+    }
+    String key = endpoint.key();
+    return (key.equals(silentNode) && now() - silentNanos < 2 * limit.toNanos())
+        || (search.reason == Reason.UNREADY && isNodeInUse(endpoint))
+        || acceptedByNodes().anyMatch(each -> each.endpoint().key().equals(key));
+  }
+
+  private boolean isNodeInUse(Endpoint endpoint) {
+    return endpoint.key().equals(nodeInUse());
+  }
+
+  /** Returns the key of the current endpoint, or an empty string unless it is one node's. */
+  private String nodeInUse() {
+    return inUse != null && context.servers().isNode(inUse.url()) ? inUse.key() : "";
   }
 
   @Override
@@ -354,6 +410,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Duration login = round.age(connection);
     round.take(connection);
     lastUseNanos = now();
+    inUse = connection.endpoint();
     boolean nats = health.store().equals(StoreId.NATS);
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
     boolean slow = outage && context.slowness().loggedIn(login, nats);

@@ -21,6 +21,9 @@ final class Slowness {
   private static final long LATE_NANOS =
       FailoverTiming.probeAfter(FailoverTiming.DEFAULT).toNanos();
 
+  /** A longer login overlaps the attempt at the next node, which doubles a fleet's logins. */
+  private static final Duration SLOW_LOGIN = FailoverTiming.interval(FailoverTiming.DEFAULT);
+
   /** Spans two renewals of a default lease, which may be an idle client's only requests. */
   private static final Duration MEMORY = Duration.ofSeconds(10);
 
@@ -73,7 +76,7 @@ final class Slowness {
    * {@link #loginPause}, because the client does not know there how long its leases can wait.
    */
   boolean loggedIn(Duration took, boolean nats) {
-    if (took.toNanos() <= LATE_NANOS) {
+    if (took.compareTo(SLOW_LOGIN) <= 0) {
       return false;
     }
     var login = new Late(clock.nanos(), took);

@@ -47,6 +47,7 @@ class SlowServerSimulationTest {
   private SimulatedClient client = connect(RemoteOptions.to("n1"));
 
   private SimulatedClient connect(RemoteOptions.Builder options) {
+    servers.links.clear();
     var connected = new SimulatedClient(options.build(), servers, scheduler, random);
     assertTrue(scheduler.runUntil(connected.failover.start()::isDone, ofSeconds(1)));
     return connected;
@@ -68,6 +69,11 @@ class SlowServerSimulationTest {
   private void becomeSlow() {
     answerAfter(LATE, WRITE);
     answerAfter(LATE, WRITE);
+  }
+
+  /** Returns the hosts of the connections after the first. */
+  private List<String> attempts() {
+    return servers.links.stream().skip(1).map(link -> link.host).toList();
   }
 
   private void assertFailsOverAfter(Duration expected, State fault, Call call) {
@@ -100,9 +106,12 @@ class SlowServerSimulationTest {
   void shouldLeaveAnIsolatedNodeAfterASlowLoginThatFollowsAHang() {
     servers.loginTime = LATE;
     servers.forgetConnections();
-    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+    var outcome = client.requester.send(WRITE).toCompletableFuture();
+    assertTrue(scheduler.runUntil(() -> !attempts().isEmpty(), ofSeconds(2)));
+    servers.set(attempts().get(0), State.ISOLATED);
 
-    assertFalse(await(WRITE).isCompletedExceptionally());
+    assertTrue(scheduler.runUntil(outcome::isDone, ofSeconds(4)));
+    assertFalse(outcome.isCompletedExceptionally());
   }
 
   @Test
@@ -266,5 +275,75 @@ class SlowServerSimulationTest {
     scheduler.advance(ofMillis(1400));
 
     assertEquals(2, servers.openLinks().count());
+  }
+
+  @Test
+  void shouldWaitForAMajorityThatIsTooBusyToGreetAfterAHang() {
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+    var unused = client.requester.send(WRITE);
+
+    scheduler.advance(ofMillis(2900));
+
+    assertEquals(2, attempts().size());
+    assertFalse(attempts().contains(client.current().host));
+  }
+
+  @Test
+  void shouldRenewInTimeAlthoughProxiesNeverForwardTheFirstAttempts() {
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+    var outcome = client.requester.send(RENEWAL).toCompletableFuture();
+    scheduler.advance(ofMillis(2500));
+    servers.forgetConnections();
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(2000)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldTryOnlyTheThirdNodeDuringTheElectionThatFollowsAHang() {
+    servers.set("n1", State.HUNG);
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+    var unused = client.requester.send(WRITE);
+
+    scheduler.advance(ofMillis(3500));
+
+    String third = client.current().host.equals("n2") ? "n3" : "n2";
+    assertEquals(List.of(third), attempts().stream().skip(1).distinct().toList());
+  }
+
+  @Test
+  void shouldReturnToTheSilentNodeIfTheOthersStayUnready() {
+    servers.forgetConnections();
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+
+    await(WRITE);
+
+    assertFalse(await(WRITE).isCompletedExceptionally());
+    assertEquals("n1", client.current().host);
+  }
+
+  @Test
+  void shouldWaitForOneNodeAtATimeToConfirmALateRenewalWhileTheServersAreSlow() {
+    becomeSlow();
+    servers.set("n1", State.STUCK);
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+    var unused = client.requester.send(RENEWAL);
+
+    scheduler.advance(ofMillis(2800));
+
+    assertEquals(1, attempts().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"150, false", "300, true"})
+  void shouldTakeALoginThatOutlastsTheIntervalForSlow(int loginMillis, boolean slow) {
+    servers.loginTime = ofMillis(loginMillis);
+    servers.set("n1", State.DOWN);
+
+    scheduler.advance(ofSeconds(1));
+
+    assertEquals(slow, client.failover.slowness().isSlow());
   }
 }

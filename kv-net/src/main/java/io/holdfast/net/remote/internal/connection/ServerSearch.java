@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -104,14 +103,12 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Limits the connections that clients make while the whole cluster is unready or slow. */
   private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);
 
-  /** Two slow logins mean overload rather than a failed server, so no further round starts. */
-  private static final int MAX_LOGINS = 2;
-
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
   private final FirstConnectionRetry firstRetry;
   private final List<ConnectRound<C>> rounds = new ArrayList<>();
+  private final AttemptLimits<C> attempts;
 
   private @Nullable Search search;
   private Duration limit = FailoverTiming.DEFAULT;
@@ -120,12 +117,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
-  private @Nullable Endpoint inUse;
-
-  /** The key of the node that last stopped responding, or empty. */
-  private String silentNode = "";
-
-  private long silentNanos;
 
   /** Whether a slow login to the current server leaves only searches for an outage. */
   private boolean pausesLogins;
@@ -134,6 +125,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.context = context;
     this.options = options;
     this.client = client;
+    this.attempts = new AttemptLimits<>(context, rounds);
     this.retries = newRetries();
     this.optionalRetries = newOptionalRetries();
     this.optionalNotBeforeNanos = now();
@@ -178,8 +170,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return;
     }
     if (why == Reason.SILENT) {
-      silentNode = nodeInUse();
-      silentNanos = now();
+      attempts.markSilent();
     }
     // A server that closes each connection at once must not cause a tight loop.
     if (why == Reason.CLOSED && now() - lastUseNanos < FailoverTiming.DEFAULT.toNanos()) {
@@ -275,7 +266,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
           if (search != owner) {
             return;
           }
-          if (logins() + awaitingGreeting(owner) < MAX_LOGINS) {
+          if (attempts.allowsRound(owner.firstReason == Reason.CLOSED, limit)) {
             startRound(owner, context.servers().all());
           } else {
             scheduleRound(owner, FailoverTiming.interval(limit));
@@ -283,43 +274,15 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
         });
   }
 
-  private long logins() {
-    return rounds.stream().mapToLong(ConnectRound::logins).sum();
-  }
-
-  /**
-   * A hung node accepts too, so an attempt counts only briefly, and only after a closed connection.
-   * Any other fault has used up that time before it was detected.
-   */
-  private long awaitingGreeting(Search owner) {
-    if (owner.firstReason != Reason.CLOSED) {
-      return 0;
-    }
-    long count = countNodes(acceptedByNodes().filter(each -> each.progress() == 0));
-    // A hung minority alone must not reach the limit on logins.
-    return Math.max(0, count - Math.max(0, context.servers().nodes() / 2 - 1));
-  }
-
-  private Stream<C> acceptedByNodes() {
-    Duration age = limit.multipliedBy(context.slowness().isSlow() ? 2 : 1);
-    return rounds.stream().flatMap(round -> round.acceptedByNodes(age));
-  }
-
-  private long countNodes(Stream<C> attempts) {
-    return attempts.map(each -> each.endpoint().url().toString()).distinct().count();
-  }
-
-  /**
-   * If a majority has accepted, one of them is merely busy, or the cluster cannot work anyway. A
-   * stalled proxy accepts too, so an outage allows that wait only in its first round.
-   */
+  /** A stalled proxy accepts too, so an outage allows the wait only in its first round. */
   @Override
   public boolean waitsForGreeting() {
-    if (search == null || !search.reason.repeats()) {
-      return search != null && search.reason.isThrottled() && context.slowness().isSlow();
+    if (search == null) {
+      return false;
     }
-    long others = countNodes(acceptedByNodes().filter(each -> !isNodeInUse(each.endpoint())));
-    return search.roundsStarted == 1 && others > context.servers().nodes() / 2;
+    return search.reason.repeats()
+        ? search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit)
+        : search.reason.isThrottled() && context.slowness().isSlow();
   }
 
   /** A working majority includes another node than one that is unready, or was just silent. */
@@ -328,19 +291,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (search == null || !search.reason.isThrottled() || !context.servers().isAtOwnStore()) {
       return false;
     }
-    String key = endpoint.key();
-    return (key.equals(silentNode) && now() - silentNanos < 2 * limit.toNanos())
-        || (search.reason == Reason.UNREADY && isNodeInUse(endpoint))
-        || acceptedByNodes().anyMatch(each -> each.endpoint().key().equals(key));
-  }
-
-  private boolean isNodeInUse(Endpoint endpoint) {
-    return endpoint.key().equals(nodeInUse());
-  }
-
-  /** Returns the key of the current endpoint, or an empty string unless it is one node's. */
-  private String nodeInUse() {
-    return inUse != null && context.servers().isNode(inUse.url()) ? inUse.key() : "";
+    return attempts.wasJustSilent(endpoint, limit)
+        || (search.reason == Reason.UNREADY && attempts.isNodeInUse(endpoint))
+        || attempts.hasAccepted(endpoint, limit);
   }
 
   @Override
@@ -410,7 +363,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Duration login = round.age(connection);
     round.take(connection);
     lastUseNanos = now();
-    inUse = connection.endpoint();
+    attempts.use(connection.endpoint());
     boolean nats = health.store().equals(StoreId.NATS);
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
     boolean slow = outage && context.slowness().loggedIn(login, nats);
@@ -482,7 +435,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (now() - limitNanos < limit.toNanos()) {
       pause = FailoverTiming.min(pause, limit);
     }
-    if (logins() > 0) {
+    if (attempts.logins() > 0) {
       // The servers are busy, and another handshake would delay everyone's.
       return FailoverTiming.max(pause, limit);
     }

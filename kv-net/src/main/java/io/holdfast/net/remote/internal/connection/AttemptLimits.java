@@ -1,0 +1,95 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a {@link ServerSearch} when another connection attempt would only add to the servers' load.
+ * Confined to the mailbox of its {@link Failover}. Each {@code limit} is that of {@link
+ * FailoverTiming}.
+ */
+final class AttemptLimits<C extends ServerConnection> {
+  /** Two slow logins mean overload rather than a failed server, so no further round starts. */
+  private static final int MAX_LOGINS = 2;
+
+  private final ConnectRound.Context<C> context;
+  private final List<ConnectRound<C>> rounds;
+  private @Nullable Endpoint inUse;
+
+  /** The key of the node that last stopped responding, or empty. */
+  private String silentNode = "";
+
+  private long silentNanos;
+
+  /** {@code rounds} is the search's list of running rounds, which this class only reads. */
+  AttemptLimits(ConnectRound.Context<C> context, List<ConnectRound<C>> rounds) {
+    this.context = context;
+    this.rounds = rounds;
+  }
+
+  /** Records the endpoint of the client's new connection. */
+  void use(Endpoint endpoint) {
+    inUse = endpoint;
+  }
+
+  /** Records that the server in use has stopped responding. */
+  void markSilent() {
+    silentNode = nodeInUse();
+    silentNanos = context.scheduler().clock().nanos();
+  }
+
+  /** Returns the number of attempts in progress that a server has greeted. */
+  long logins() {
+    return rounds.stream().mapToLong(ConnectRound::logins).sum();
+  }
+
+  /**
+   * Returns whether another round may start. A hung node accepts too, so an attempt without a
+   * greeting counts only briefly, and only after a closed connection. Any other fault has used up
+   * that time before it was detected.
+   */
+  boolean allowsRound(boolean afterClose, Duration limit) {
+    long ungreeted =
+        afterClose ? countNodes(acceptedByNodes(limit).filter(each -> each.progress() == 0)) : 0;
+    // A hung minority alone must not reach the limit on logins.
+    long tolerated = Math.max(0, context.servers().nodes() / 2 - 1);
+    return logins() + Math.max(0, ungreeted - tolerated) < MAX_LOGINS;
+  }
+
+  /** If so, one of those nodes is merely busy, or the cluster cannot work anyway. */
+  boolean hasMajorityAccepted(Duration limit) {
+    long others = countNodes(acceptedByNodes(limit).filter(each -> !isNodeInUse(each.endpoint())));
+    return others > context.servers().nodes() / 2;
+  }
+
+  /** Returns whether the node has accepted an attempt that is still in progress. */
+  boolean hasAccepted(Endpoint endpoint, Duration limit) {
+    return acceptedByNodes(limit).anyMatch(each -> each.endpoint().key().equals(endpoint.key()));
+  }
+
+  boolean wasJustSilent(Endpoint endpoint, Duration limit) {
+    return endpoint.key().equals(silentNode)
+        && context.scheduler().clock().nanos() - silentNanos < 2 * limit.toNanos();
+  }
+
+  boolean isNodeInUse(Endpoint endpoint) {
+    return endpoint.key().equals(nodeInUse());
+  }
+
+  /** Returns the key of the current endpoint, or an empty string unless it is one node's. */
+  private String nodeInUse() {
+    return inUse != null && context.servers().isNode(inUse.url()) ? inUse.key() : "";
+  }
+
+  private Stream<C> acceptedByNodes(Duration limit) {
+    Duration age = limit.multipliedBy(context.slowness().isSlow() ? 2 : 1);
+    return rounds.stream().flatMap(round -> round.acceptedByNodes(age));
+  }
+
+  private long countNodes(Stream<C> attempts) {
+    return attempts.map(each -> each.endpoint().url().toString()).distinct().count();
+  }
+}

@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
@@ -275,7 +276,7 @@ final class Failover<C extends ServerConnection>
       retired.remove().abort();
     }
     context.after(
-        FailoverTiming.min(options.requestTimeout(), MAX_RETIREMENT),
+        Durations.min(options.requestTimeout(), MAX_RETIREMENT),
         () -> {
           retired.remove(old);
           old.abort();
@@ -496,9 +497,9 @@ final class Failover<C extends ServerConnection>
         if (untilSilent.toMillis() <= 0) {
           leave(connection, Reason.SILENT);
         } else {
-          next = FailoverTiming.min(next, untilSilent);
+          next = Durations.min(next, untilSilent);
         }
-        next = FailoverTiming.min(next, untilFailure);
+        next = Durations.min(next, untilFailure);
       }
       awaitProgress(next);
     }

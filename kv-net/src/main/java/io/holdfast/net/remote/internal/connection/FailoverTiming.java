@@ -1,5 +1,8 @@
 package io.holdfast.net.remote.internal.connection;
 
+import static io.holdfast.kv.internal.Durations.max;
+import static io.holdfast.kv.internal.Durations.min;
+
 import io.holdfast.net.remote.RemoteOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -52,13 +55,5 @@ public final class FailoverTiming {
   /** Returns how long a server may stay silent because {@code bytes} are on their way to it. */
   static Duration silenceLimit(Duration limit, long bytes) {
     return limit.plus(min(limit, Duration.ofMillis(bytes / SLOWEST_BYTES_PER_MILLI)));
-  }
-
-  static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) <= 0 ? one : other;
-  }
-
-  static Duration max(Duration one, Duration other) {
-    return one.compareTo(other) >= 0 ? one : other;
   }
 }

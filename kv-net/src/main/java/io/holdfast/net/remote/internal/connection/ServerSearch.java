@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
@@ -135,9 +136,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   }
 
   private Backoff newRetries() {
-    Duration first = FailoverTiming.max(options.firstBackoff(), Duration.ofMillis(10));
-    return new Backoff(
-        first, FailoverTiming.max(first, options.longestBackoff()), context.random());
+    Duration first = Durations.max(options.firstBackoff(), Duration.ofMillis(10));
+    return new Backoff(first, Durations.max(first, options.longestBackoff()), context.random());
   }
 
   private Backoff newOptionalRetries() {
@@ -433,12 +433,12 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Duration pause() {
     Duration pause = retries.next();
     if (now() - limitNanos < limit.toNanos()) {
-      pause = FailoverTiming.min(pause, limit);
+      pause = Durations.min(pause, limit);
     }
     if (attempts.logins() > 0) {
       // The servers are busy, and another handshake would delay everyone's.
-      return FailoverTiming.max(pause, limit);
+      return Durations.max(pause, limit);
     }
-    return rounds.isEmpty() ? pause : FailoverTiming.max(pause, FailoverTiming.probeAfter(limit));
+    return rounds.isEmpty() ? pause : Durations.max(pause, FailoverTiming.probeAfter(limit));
   }
 }

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.connection;
 
-import static io.holdfast.net.remote.internal.connection.FailoverTiming.max;
-import static io.holdfast.net.remote.internal.connection.FailoverTiming.min;
+import static io.holdfast.kv.internal.Durations.max;
+import static io.holdfast.kv.internal.Durations.min;
 
 import io.holdfast.kv.time.Clock;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("G33")
 @Tag("extended")
 class BusyServersSimulationTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
+  private static final int SEEDS = Seeds.count(TestDepth.of(1, 3));
   private static final int CLIENTS = 1000;
   private static final Duration LEASE = ofSeconds(10);
   private static final Duration SAFE = ofSeconds(9);

@@ -13,6 +13,7 @@ import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.testkit.internal.TestDepth;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -29,8 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("G33")
 @Tag("extended")
 class FailoverSimulationTest {
-  private static final int SEEDS =
-      Integer.getInteger("holdfast.seeds", Boolean.getBoolean("holdfast.soak") ? 20 : 8);
+  private static final int SEEDS = Seeds.count(TestDepth.of(8, 20));
   private static final Duration LEASE = Duration.ofSeconds(10);
   private static final Duration RESUMPTION = Duration.ofSeconds(3);
   private static final Duration NEVER = Duration.ofDays(1);

@@ -22,9 +22,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which server a client uses. It probes the current one while calls are overdue, and starts
- * a {@link ServerSearch} when that is closed, silent or unready, delays a lease renewal, or is not
- * the leader. The current connection stays in use until a better one is open.
+ * Decides which server a client uses. To leave a server, it starts a {@link ServerSearch} for one
+ * of these reasons:
+ *
+ * <ul>
+ *   <li>{@code CLOSED}: the connection has ended, or this class has reset it ({@link #disconnect}).
+ *   <li>{@code SILENT}: a call has waited for the limit, and a {@link Probe} has no answer.
+ *   <li>{@code UNREADY}: a call has waited for the limit, and the server says that it accepts no
+ *       writes; or it announces a shutdown.
+ *   <li>{@code LATE}: a lease renewal has waited for the limit. The client moves only if another
+ *       server confirms the renewal first.
+ *   <li>{@code LEADER}: the server is a follower, and the options ask for the leader.
+ * </ul>
+ *
+ * <p>The <em>limit</em> comes from {@link FailoverTiming}, and is 1.5 s by default. While the
+ * servers are slow, {@link Slowness} adds some <em>patience</em> to it, and postpones the move to
+ * the leader. Except for {@code CLOSED}, the connection stays in use until a better one is open.
  *
  * <p>Thread-safe: all state changes in the mailbox, and all time comes from the scheduler.
  */
@@ -42,7 +55,7 @@ final class Failover<C extends ServerConnection>
   private static final Duration SLOW_FOLLOWER_STAY = Duration.ofSeconds(30);
 
   private static final int MAX_RETIRED = 4;
-  private static final int MAX_REPORTED = 16;
+  private static final int MAX_LOGGED_REFUSALS = 16;
   private static final Duration MIN_DENIED_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_DENIED_PAUSE = Duration.ofSeconds(30);
 
@@ -54,13 +67,13 @@ final class Failover<C extends ServerConnection>
   private final Slowness slowness;
   private final ServerSearch<C> search;
   private final Runnable onSwitch;
-  private final CompletableFuture<Void> first = new CompletableFuture<>();
+  private final CompletableFuture<Void> firstConnection = new CompletableFuture<>();
 
   /** Replaced connections, which stay open for the replies that are on their way. */
   private final Deque<C> retired = new ArrayDeque<>();
 
   /** The refusals that have been logged since the last connection. */
-  private final Set<String> reported = new HashSet<>();
+  private final Set<String> loggedRefusals = new HashSet<>();
 
   /** A late lookup is followed once for each host and fault, because its answers may rotate. */
   private final Set<String> followedHosts = new HashSet<>();
@@ -77,7 +90,7 @@ final class Failover<C extends ServerConnection>
   private long patientUntilNanos;
 
   /** The progress of the current connection when a probe was last postponed, or -1. */
-  private long unprobedProgress = -1;
+  private long progressAtPostponedProbe = -1;
 
   /** When the connection was lost, or the latest attempt began. */
   private long attemptNanos;
@@ -116,7 +129,7 @@ final class Failover<C extends ServerConnection>
   CompletableFuture<Void> start() {
     supervisor.start(this);
     mailbox.execute(() -> search.start(Reason.FIRST));
-    return first;
+    return firstConnection;
   }
 
   /** Replaces the connection, whose threads may have ended with the same error. */
@@ -124,12 +137,13 @@ final class Failover<C extends ServerConnection>
   public void recover(Error cause) {
     reconnect("the client was restarted after " + cause);
     if (current == null) {
-      first.completeExceptionally(cause);
+      firstConnection.completeExceptionally(cause);
     } else {
-      first.complete(null);
+      firstConnection.complete(null);
     }
   }
 
+  /** Called periodically. Restarts a connection or a search whose threads have died. */
   @Override
   public void check() {
     C connection = current;
@@ -147,7 +161,7 @@ final class Failover<C extends ServerConnection>
     leaderCheckDue = false;
     C connection = current;
     if (connection != null) {
-      lost(connection, cause);
+      disconnect(connection, cause);
     }
   }
 
@@ -171,9 +185,9 @@ final class Failover<C extends ServerConnection>
     return refusal;
   }
 
-  /** Checks the server, because a call is overdue. */
-  void check(Overdue overdue) {
-    long since = now() - overdue.waited().toNanos();
+  /** Probes the server. Called repeatedly while a call is overdue. */
+  void onOverdue(Overdue overdue) {
+    long callStartNanos = now() - overdue.waited().toNanos();
     mailbox.execute(
         () -> {
           search.setLimit(overdue.limit());
@@ -182,22 +196,22 @@ final class Failover<C extends ServerConnection>
           if (probe != null) {
             renewElsewhere(probe.connection, overdue);
           } else if (connected && connection != null && now() - nextProbeNanos >= 0) {
-            probeIfDue(connection, overdue, since);
+            probeIfDue(connection, overdue, callStartNanos);
           }
         });
   }
 
   /** Probes a slow server so late that the probe times out when the patience ends. */
-  private void probeIfDue(C connection, Overdue overdue, long since) {
+  private void probeIfDue(C connection, Overdue overdue, long callStartNanos) {
     Duration limit = overdue.limit();
     Duration interval = FailoverTiming.interval(limit);
     if (patientUntilNanos - now() > FailoverTiming.probeTimeout(limit).plus(interval).toNanos()) {
-      unprobedProgress = connection.progress();
+      progressAtPostponedProbe = connection.progress();
       return;
     }
     // Under load, overdue calls are reported much more often than once per interval.
     nextProbeNanos = now() + interval.toNanos() / 2;
-    probe = new Probe(connection, overdue, since);
+    probe = new Probe(connection, overdue, callStartNanos);
     probe.send();
   }
 
@@ -205,6 +219,7 @@ final class Failover<C extends ServerConnection>
     return now() - patientUntilNanos < 0;
   }
 
+  /** Offers a late renewal to other servers, because this one may be stuck without knowing. */
   private void renewElsewhere(C connection, Overdue overdue) {
     Overdue.Renewal renewal = overdue.renewal();
     if (renewal != null && !isPatient()) {
@@ -222,7 +237,8 @@ final class Failover<C extends ServerConnection>
           closed = true;
           connected = false;
           C connection = current;
-          if (connection != null && (probe != null || connection.progress() == unprobedProgress)) {
+          if (connection != null
+              && (probe != null || connection.progress() == progressAtPostponedProbe)) {
             // After an orderly close, the operating system would keep sending the failed requests.
             connection.abort();
             probe = null;
@@ -247,9 +263,9 @@ final class Failover<C extends ServerConnection>
     current = next;
     connected = true;
     refusal = "";
-    reported.clear();
+    loggedRefusals.clear();
     probe = null;
-    unprobedProgress = -1;
+    progressAtPostponedProbe = -1;
     servers.learn(health, next);
     if (reason == Reason.FIRST) {
       log.info("Connected to {}", next.endpoint().url());
@@ -264,10 +280,11 @@ final class Failover<C extends ServerConnection>
     } else if (reason == Reason.LEADER || slowness.isSlow()) {
       checkLeaderSoon();
     } else if (health.ready() && followLeader(next, health)) {
-      context.after(FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> first.complete(null));
+      context.after(
+          FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> firstConnection.complete(null));
       return;
     }
-    first.complete(null);
+    firstConnection.complete(null);
   }
 
   private void retire(C old) {
@@ -290,7 +307,9 @@ final class Failover<C extends ServerConnection>
     boolean refused = cause instanceof AttemptFailedException attempt && attempt.isRefusal();
     if (refused || cause instanceof UnauthorisedException) {
       String text = (refused ? url + ": " : "") + cause.getMessage();
-      if (current != null && reported.size() < MAX_REPORTED && reported.add(text)) {
+      if (current != null
+          && loggedRefusals.size() < MAX_LOGGED_REFUSALS
+          && loggedRefusals.add(text)) {
         log.warn("Cannot reconnect, will keep retrying: {}", text);
       }
       refusal = text;
@@ -309,7 +328,7 @@ final class Failover<C extends ServerConnection>
         && connected
         && servers.isOutdated(connection.endpoint())
         && followed.add(connection.endpoint().url().host())) {
-      lost(connection, "its name now leads to another address");
+      disconnect(connection, "its name now leads to another address");
       followedHosts.addAll(followed);
     }
   }
@@ -317,9 +336,9 @@ final class Failover<C extends ServerConnection>
   @Override
   public void searchFailed() {
     if (current != null) {
-      first.complete(null);
+      firstConnection.complete(null);
     } else {
-      first.completeExceptionally(firstFailures.toException());
+      firstConnection.completeExceptionally(firstFailures.toException());
     }
   }
 
@@ -340,6 +359,7 @@ final class Failover<C extends ServerConnection>
         && search.startForLeader(leader);
   }
 
+  /** Asks for the leader after a random delay, and then moves there if the options say so. */
   private void checkLeaderSoon() {
     if (!leaderCheckDue && (options.followsLeader() || !servers.isAtOwnStore())) {
       leaderCheckDue = true;
@@ -356,6 +376,7 @@ final class Failover<C extends ServerConnection>
     }
   }
 
+  /** Waits while the servers are slow, but at most until {@code latestNanos}. */
   private void checkLeader(long latestNanos) {
     if (!leaderCheckDue) {
       return;
@@ -389,7 +410,8 @@ final class Failover<C extends ServerConnection>
         });
   }
 
-  private void lost(C connection, String cause) {
+  /** Resets the current connection, so that nothing unsent arrives later, and looks for another. */
+  private void disconnect(C connection, String cause) {
     if (connected) {
       log.info("Disconnected from {}: {}", connection.endpoint().url(), cause);
     }
@@ -397,10 +419,11 @@ final class Failover<C extends ServerConnection>
     attemptNanos = now();
     probe = null;
     connection.abort();
-    leave(connection, Reason.CLOSED);
+    startSearch(connection, Reason.CLOSED);
   }
 
-  private void leave(C connection, Reason reason) {
+  /** Looks for another server, and tries that of {@code connection} last. */
+  private void startSearch(C connection, Reason reason) {
     followedHosts.clear();
     if (!closed) {
       servers.failed(connection.endpoint());
@@ -415,7 +438,7 @@ final class Failover<C extends ServerConnection>
       @Override
       public void closed() {
         mailbox.execute(() -> search.closed(connection));
-        whileCurrent(connection, () -> lost(connection, "the connection was closed"));
+        whileCurrent(connection, () -> disconnect(connection, "the connection was closed"));
       }
 
       @Override
@@ -430,7 +453,7 @@ final class Failover<C extends ServerConnection>
 
       @Override
       public void draining() {
-        whileCurrent(connection, () -> leave(connection, Reason.UNREADY));
+        whileCurrent(connection, () -> startSearch(connection, Reason.UNREADY));
       }
 
       @Override
@@ -442,10 +465,9 @@ final class Failover<C extends ServerConnection>
 
   /** A server checks permissions only when subscribing, so a correction needs a new connection. */
   private void replaceLater(C connection) {
-
     context.after(
         deniedBackoff.next(),
-        () -> whileCurrent(connection, () -> lost(connection, "it may not receive replies")));
+        () -> whileCurrent(connection, () -> disconnect(connection, "it may not receive replies")));
   }
 
   /** One request for the health of the current server. */
@@ -453,15 +475,14 @@ final class Failover<C extends ServerConnection>
     private final C connection;
     private final Overdue overdue;
 
-    /** When the overdue call began. */
-    private final long since;
+    private final long callStartNanos;
 
-    private final long sent = now();
+    private final long sentNanos = now();
 
-    Probe(C connection, Overdue overdue, long since) {
+    Probe(C connection, Overdue overdue, long callStartNanos) {
       this.connection = connection;
       this.overdue = overdue;
-      this.since = since;
+      this.callStartNanos = callStartNanos;
     }
 
     void send() {
@@ -474,54 +495,67 @@ final class Failover<C extends ServerConnection>
       context.after(time, () -> checkProgress(connection.progress() != before));
     }
 
-    /** Other input counts for a while, because the answer may be queued behind a large transfer. */
     private void checkProgress(boolean progressed) {
       if (probe != this) {
         return;
       }
-      Duration next = FailoverTiming.probeTimeout(overdue.limit());
-      Duration untilFailure = options.requestTimeout().minus(waited());
       if (progressed) {
-        if (now() - sent < options.requestTimeout().toNanos()) {
-          search.resolve(Reason.SILENT);
-        } else {
-          leave(connection, Reason.SILENT);
-        }
-      } else if (untilFailure.isNegative() || untilFailure.isZero()) {
-        // The call has failed, so its request must not arrive later.
-        lost(connection, "no response for " + DurationText.display(waited()));
-        return;
+        onOtherInput();
       } else {
-        Duration untilSilent =
-            FailoverTiming.silenceLimit(overdue.limit(), overdue.writeBytes()).minus(waited());
-        if (untilSilent.toMillis() <= 0) {
-          leave(connection, Reason.SILENT);
-        } else {
-          next = Durations.min(next, untilSilent);
-        }
-        next = Durations.min(next, untilFailure);
+        onSilence();
       }
-      awaitProgress(next);
     }
 
+    /** Other input counts for a while, because the answer may be queued behind a large transfer. */
+    private void onOtherInput() {
+      if (now() - sentNanos < options.requestTimeout().toNanos()) {
+        search.resolve(Reason.SILENT);
+      } else {
+        startSearch(connection, Reason.SILENT);
+      }
+      awaitProgress(FailoverTiming.probeTimeout(overdue.limit()));
+    }
+
+    /** Searches once the call has waited for the limit, and disconnects once it has timed out. */
+    private void onSilence() {
+      Duration untilTimeout = options.requestTimeout().minus(waited());
+      if (untilTimeout.isNegative() || untilTimeout.isZero()) {
+        // The call has failed, so its request must not arrive later.
+        disconnect(connection, "no response for " + DurationText.display(waited()));
+        return;
+      }
+      Duration nextCheck =
+          Durations.min(FailoverTiming.probeTimeout(overdue.limit()), untilTimeout);
+      Duration untilSearch =
+          FailoverTiming.silenceLimit(overdue.limit(), overdue.writeBytes()).minus(waited());
+      if (untilSearch.toMillis() <= 0) {
+        startSearch(connection, Reason.SILENT);
+      } else {
+        nextCheck = Durations.min(nextCheck, untilSearch);
+      }
+      awaitProgress(nextCheck);
+    }
+
+    /** Returns the age of the overdue call. */
     private Duration waited() {
-      return Duration.ofNanos(now() - since);
+      return Duration.ofNanos(now() - callStartNanos);
     }
 
+    /** {@code health} is null if the probe has failed. */
     private void answered(@Nullable Health health) {
       if (probe != this) {
         return;
       }
       probe = null;
       if (health == null) {
-        lost(connection, "it did not answer a health check");
+        disconnect(connection, "it did not answer a health check");
         return;
       }
       search.resolve(Reason.SILENT);
       if (!health.ready()) {
         // Every node is unready during an election, which usually ends within the limit.
         if (waited().compareTo(overdue.limit()) >= 0 && !isPatient()) {
-          leave(connection, Reason.UNREADY);
+          startSearch(connection, Reason.UNREADY);
         }
         return;
       }

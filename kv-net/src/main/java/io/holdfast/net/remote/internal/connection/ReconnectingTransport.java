@@ -97,7 +97,7 @@ public final class ReconnectingTransport implements Transport {
 
   @Override
   public void checkServer(Overdue overdue) {
-    failover.check(overdue);
+    failover.onOverdue(overdue);
   }
 
   @Override

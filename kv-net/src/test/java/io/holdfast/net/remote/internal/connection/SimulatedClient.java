@@ -58,7 +58,7 @@ final class SimulatedClient {
 
     @Override
     public void checkServer(Overdue overdue) {
-      failover.check(overdue);
+      failover.onOverdue(overdue);
     }
 
     @Override

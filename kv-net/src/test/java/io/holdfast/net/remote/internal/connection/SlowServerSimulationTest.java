@@ -297,7 +297,7 @@ class SlowServerSimulationTest {
     servers.forgetConnections();
     List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
 
-    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(2000)));
+    assertTrue(scheduler.runUntil(outcome::isDone, ofSeconds(2)));
     assertFalse(outcome.isCompletedExceptionally());
   }
 
@@ -318,7 +318,7 @@ class SlowServerSimulationTest {
     servers.forgetConnections();
     List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
 
-    await(WRITE);
+    var unused = await(WRITE);
 
     assertFalse(await(WRITE).isCompletedExceptionally());
     assertEquals("n1", client.current().host);

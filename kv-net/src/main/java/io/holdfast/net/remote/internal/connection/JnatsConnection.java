@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.CallerRunsExecutor;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
@@ -124,11 +125,7 @@ final class JnatsConnection implements ServerConnection {
 
   /** Runs {@code task} behind the events that jnats has reported so far. */
   private void inOrder(Runnable task) {
-    try {
-      connector.events().execute(task);
-    } catch (RejectedExecutionException noThread) {
-      task.run();
-    }
+    new CallerRunsExecutor(connector.events()).execute(task);
   }
 
   private void refused(String error) {

@@ -152,7 +152,7 @@ final class KnownServers {
       advertised.clear();
       clusterSize = 0;
     }
-    // A node of an older release says less about the same cluster.
+    // A node of an older version says less about the same cluster.
     if (!same || identity == null || identity.id().isEmpty() || !now.id().isEmpty()) {
       identity = now;
     }

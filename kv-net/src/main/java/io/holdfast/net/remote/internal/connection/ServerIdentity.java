@@ -9,7 +9,7 @@ import io.holdfast.net.json.MalformedJsonException;
  * only TLS exposes a server that lies.
  *
  * @param holdfast whether the server is Holdfast
- * @param name the cluster's name, or empty for a single server and for the first release
+ * @param name the cluster's name, or empty for a single server and for the first version
  * @param id identifies a Holdfast cluster, or empty if the server does not send it
  * @param hasPeers whether the server advertises other nodes
  */
@@ -44,7 +44,7 @@ record ServerIdentity(boolean holdfast, String name, String id, boolean hasPeers
       return id.equals(other.id);
     }
     if (holdfast && (name.isEmpty() || other.name.isEmpty())) {
-      // During an upgrade from the first release, only some nodes have a name.
+      // During an upgrade from the first version, only some nodes have a name.
       return name.isEmpty() || other.hasPeers;
     }
     return name.equals(other.name);

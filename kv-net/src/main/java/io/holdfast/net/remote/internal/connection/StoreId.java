@@ -6,7 +6,7 @@ import io.holdfast.net.extension.InfoReply;
  * Identifies the store behind a server. Immutable.
  *
  * @param cluster the cluster's ID, {@link InfoReply#STANDALONE}, or empty if unknown
- * @param directory the data directory's ID; empty in memory, and before release 0.9.0
+ * @param directory the data directory's ID; empty in memory, and before version 0.9.0
  */
 record StoreId(String cluster, String directory) {
   static final StoreId UNKNOWN = new StoreId("", "");

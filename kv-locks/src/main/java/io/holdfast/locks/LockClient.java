@@ -82,7 +82,7 @@ final class LockClient implements Locks, ClosingClient {
 
   @Override
   public void expireAfterErrors() {
-    session.expiresAfterErrors = true;
+    session.keepsLeasesOnError = true;
   }
 
   @Override
@@ -123,7 +123,7 @@ final class LockClient implements Locks, ClosingClient {
   @Override
   public CompletableFuture<LockStatus> statusAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.requestAsync(
+    return session.callOnce(
         bucket -> holderAndTickets(bucket, keys), found -> new LockListing(found).status(name));
   }
 
@@ -152,14 +152,14 @@ final class LockClient implements Locks, ClosingClient {
   @Override
   public CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.requestAsync(
+    return session.callOnce(
         bucket -> bucket.getAsync(keys.lock()), lock -> lock.map(LockRecord::holder));
   }
 
   @Override
   public CompletableFuture<WaitChain> waitChainAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.requestAsync(
+    return session.callOnce(
         bucket -> bucket.entriesAsync(LockTable.FILTERS.toArray(String[]::new)),
         found -> new LockListing(found).chain(keys.name()));
   }
@@ -195,7 +195,7 @@ final class LockClient implements Locks, ClosingClient {
 
   @Override
   public CompletableFuture<List<String>> namesAsync() {
-    return session.requestAsync(
+    return session.callOnce(
         bucket -> bucket.keysAsync(LockKeys.allFilters()), found -> LockKeys.names(found.items()));
   }
 

@@ -90,7 +90,7 @@ class SelfDeadlockTest {
                 held -> {
                   assertTrue(others.evictAsync("a", others.status("a").holder().get()).join());
                   assertThrows(SelfDeadlockException.class, () -> mutex.acquire(LONG));
-                  ((HeldLock) held).lost(new LossReason.Forced());
+                  ((HeldLock) held).onLoss(new LossReason.Forced());
                   assertTrue(Thread.interrupted(), "told by the section");
                   mutex.whileHeld(LONG, again -> assertThrowsInside(again));
                   return "done";

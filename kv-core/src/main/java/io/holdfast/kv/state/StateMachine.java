@@ -134,6 +134,7 @@ public final class StateMachine implements AppliedState {
     return outcomes;
   }
 
+  /** Returns null unless every one of the commands would be refused. */
   @Override
   public @Nullable List<Outcome> refusals(LeaseTime lease, List<Command> commands) {
     var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()), delays);
@@ -231,6 +232,7 @@ public final class StateMachine implements AppliedState {
     if (command instanceof Command.Write write) {
       return write(write, now);
     }
+    // Only old logs contain this command, which Expire has replaced.
     if (command instanceof Command.AdvanceTime tick) {
       return tick.term() == term
           ? advance(now, EXPIRED_PER_TICK, Expiry::expire)

@@ -21,7 +21,7 @@ final class Claim implements TermHandler {
   @Nullable CompletableFuture<Void> released;
 
   /** How often no successor was found since the partition left the share. */
-  int failedSearches;
+  int emptySearches;
 
   private final TermHandler work;
   private final Consumer<Leadership> onOwned;

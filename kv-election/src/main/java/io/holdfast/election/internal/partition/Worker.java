@@ -53,13 +53,13 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final PartitionList ownList;
 
   private final Membership<Set<String>> membership;
-  private final PlanWatch share;
+  private final PlanWatch planWatch;
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
   private final AtomicBoolean advanceQueued = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private @Nullable TermLoop plannerCandidacy;
 
-  /** The planner of the last term, which judges nobody once it has stopped. */
+  /** The planner from when this worker last had that role. It has no notes once it has stopped. */
   private @Nullable Planner planner;
 
   /** Completes when the worker has left its groups and the election. Null until it closes. */
@@ -91,7 +91,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     Function<Set<String>, Bytes> format = names -> ownList.with(names, null).write();
     this.membership =
         new Membership<>(context, context.group(), spec.id(), "join the workers", format);
-    this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
+    this.planWatch = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
 
   /** Starts the worker. Call once. */
@@ -134,16 +134,17 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (plannerCandidacy == null) {
       var terms = new TermRuns((loop, term) -> planner = new Planner(context, term));
       plannerCandidacy =
-          client.campaign(Role.planner(set()), spec.plannerValue(), terms, context.supervisor());
+          client.campaign(
+              Role.planner(context.keys().set()), spec.plannerValue(), terms, context.supervisor());
     }
     membership.set(known.snapshot());
-    share.open();
-    PlanWatch.View view = share.view();
+    planWatch.open();
+    PlanWatch.View view = planWatch.view();
     if (view != null) {
       assigned = view.shareOf(id());
     }
     Set<String> eligible = suspended ? Set.of() : known.snapshot();
-    releaseAllBut(eligible);
+    releaseUnwantedClaims(eligible);
     assigned.stream()
         .filter(partition -> !claims.containsKey(partition) && eligible.contains(partition))
         .sorted()
@@ -151,17 +152,18 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   }
 
   /**
-   * Keeps the partitions in {@code eligible} that are assigned or running. A claim stays until its
-   * task has returned, so this worker never runs a partition twice.
+   * Releases each claim unless its partition is in {@code eligible}, and is either assigned or
+   * owned already. One that is only owned is {@linkplain #kept kept} for a successor. A claim stays
+   * until its task has returned, so this worker never runs a partition twice.
    */
-  private void releaseAllBut(Set<String> eligible) {
+  private void releaseUnwantedClaims(Set<String> eligible) {
     kept.clear();
     claims.values().removeIf(claim -> claim.released != null && claim.released.isDone());
     for (Claim claim : claims.values()) {
       if (claim.released != null || !eligible.contains(claim.partition)) {
         release(claim);
       } else if (assigned.contains(claim.partition)) {
-        claim.failedSearches = 0;
+        claim.emptySearches = 0;
       } else if (claim.isOwned()) {
         kept.add(claim);
       } else {
@@ -177,9 +179,12 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     }
   }
 
-  /** One search serves all kept partitions. If it fails, the next check repeats it. */
+  /**
+   * Looks for waiters at the mutexes of the kept partitions, in one search. If it fails, the next
+   * check repeats it.
+   */
   private void findSuccessors() {
-    PlanWatch.View view = share.view();
+    PlanWatch.View view = planWatch.view();
     long now = context.nanos();
     boolean searching = searchNanos != null && now - searchNanos < REPLY_TIMEOUT.toNanos();
     if (view == null || kept.isEmpty() || searching) {
@@ -193,24 +198,25 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
         () -> {
           searchNanos = null;
           if (!awaited.isCompletedExceptionally()) {
-            releaseAwaited(Set.copyOf(locks), awaited.join());
+            releaseToSuccessors(Set.copyOf(locks), awaited.join());
           }
         });
   }
 
-  private void releaseAwaited(Set<String> searchedLocks, Set<String> awaitedLocks) {
+  private void releaseToSuccessors(Set<String> searchedLocks, Set<String> awaitedLocks) {
     for (Claim claim : kept) {
       String lock = context.keys().lock(claim.partition);
       if (awaitedLocks.contains(lock)) {
         release(claim);
       } else if (searchedLocks.contains(lock)) {
-        claim.failedSearches++;
+        claim.emptySearches++;
       }
     }
   }
 
   /**
-   * Stays in the group of notes only while there are any, so an untroubled worker costs nothing.
+   * Publishes this worker's trouble for {@code holdfast status}. The entry exists only while there
+   * is any, so an untroubled worker costs nothing.
    */
   private void publishNotes() {
     var all = new ArrayList<>(spec.notes().get());
@@ -219,7 +225,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     }
     // The first search may precede the ticket of a healthy successor.
     kept.stream()
-        .filter(claim -> claim.failedSearches > 1)
+        .filter(claim -> claim.emptySearches > 1)
         .forEach(claim -> all.add(new Notes.Note(Notes.Kind.KEPT, claim.partition, "")));
     if (all.isEmpty()) {
       var unused = withdrawNotes();
@@ -230,7 +236,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
           new Membership<>(
               context, context.notes(), client.newId(), "report the trouble", Notes::write);
     }
-    notesMembership.set(new Notes(set(), id(), all));
+    notesMembership.set(new Notes(context.keys().set(), id(), all));
   }
 
   private CompletableFuture<?> withdrawNotes() {
@@ -239,10 +245,11 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     return ending == null ? CompletableFuture.completedFuture(null) : ending.leave();
   }
 
+  /** Runs again after each event while the worker closes, until nothing is left to wait for. */
   private void leave() {
     if (departure == null) {
-      var reserved = share.reserve(id(), ownList);
-      share.close();
+      var reserved = planWatch.reserve(id(), ownList);
+      planWatch.close();
       assigned = Set.of();
       var resigned =
           plannerCandidacy == null
@@ -251,7 +258,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
       departure = CompletableFuture.allOf(reserved, resigned, membership.leave());
       context.when(departure, this::changed);
     }
-    releaseAllBut(Set.of());
+    releaseUnwantedClaims(Set.of());
     if (claims.isEmpty() && notesMembership != null) {
       // The notes stay until now, to show that the tasks are within their grace period.
       departure = CompletableFuture.allOf(departure, withdrawNotes());
@@ -294,6 +301,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     return spec.id();
   }
 
+  /** Returns the name of the set of partitions. */
   @Override
   public String set() {
     return context.keys().set();
@@ -339,9 +347,9 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   /** Starts closing, and returns what the calling thread can wait for: not its own task. */
   CompletableFuture<Void> closeForCaller() {
-    boolean own = claims.values().stream().anyMatch(Claim::isWorker);
+    boolean calledByOwnTask = claims.values().stream().anyMatch(Claim::isWorker);
     var done = closeAsync();
-    return own ? CompletableFuture.completedFuture(null) : done;
+    return calledByOwnTask ? CompletableFuture.completedFuture(null) : done;
   }
 
   @Override

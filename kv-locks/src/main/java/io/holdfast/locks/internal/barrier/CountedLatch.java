@@ -33,7 +33,7 @@ public final class CountedLatch implements Latch {
 
   @Override
   public CompletableFuture<Integer> countAsync() {
-    return session.requestAsync(
+    return session.callOnce(
         bucket -> bucket.getAsync(latch.key()),
         found -> LatchState.of(latch, found.orElse(null)).left());
   }
@@ -87,7 +87,7 @@ public final class CountedLatch implements Latch {
             .then(new Operation.Purge(latch.key(), Headers.NONE, MarkerTimes.MARKER))
             .build();
     return session
-        .requestAsync(bucket -> bucket.commitAsync(delete), result -> result)
+        .callOnce(bucket -> bucket.commitAsync(delete), result -> result)
         .thenAccept(deleted -> {});
   }
 }

@@ -109,7 +109,7 @@ final class LatchWait extends WaitingCall<Boolean> {
       // Through the mailbox, since each waiter that ends activates the next.
       place =
           session.latchWaiters.joinLast(
-              latch.key(), servedAt -> session.run(() -> activate(servedAt)));
+              latch.key(), servedRevision -> session.run(() -> activate(servedRevision)));
     }
     if (place.isActive()) {
       watcher.waitFor(List.of(latch.key()), revision);
@@ -117,11 +117,12 @@ final class LatchWait extends WaitingCall<Boolean> {
   }
 
   /**
-   * Takes over from the previous waiter, which found the latch open at {@code servedAt} unless 0.
+   * Takes over from the previous waiter, which found the latch open at {@code servedRevision}
+   * unless 0.
    */
-  private void activate(long servedAt) {
-    if (servedAt > closedRevision) {
-      opened(servedAt);
+  private void activate(long servedRevision) {
+    if (servedRevision > closedRevision) {
+      opened(servedRevision);
     } else {
       refresh();
     }
@@ -153,7 +154,8 @@ final class LatchWait extends WaitingCall<Boolean> {
     if (!closed && lastError == null && awaitFirstReply()) {
       return;
     }
-    var trouble = closed ? session.storeError(lastError) : session.unanswered(lastError, elapsed());
+    var trouble =
+        closed ? session.timeoutCause(lastError) : session.unansweredCause(lastError, elapsed());
     if (trouble == null) {
       complete(false);
     } else {

@@ -125,7 +125,7 @@ final class Participant implements LeaseListener {
   }
 
   @Override
-  public void lost(LossReason reason) {
+  public void onLoss(LossReason reason) {
     leave("the lease of " + record.owner() + " has ended");
   }
 

@@ -20,9 +20,10 @@ public final class LocalQueues {
     /**
      * Called when this waiter becomes the oldest of its client in the queue.
      *
-     * @param servedAt the revision at which the previous waiter was served, or 0 if it gave up
+     * @param servedRevision the revision at which the previous waiter was served, or 0 if it gave
+     *     up
      */
-    void activate(long servedAt);
+    void activate(long servedRevision);
   }
 
   private final Map<String, NavigableMap<Long, Place>> queues = new HashMap<>();
@@ -79,7 +80,7 @@ public final class LocalQueues {
     }
 
     /** Removes the waiter and activates the oldest remaining one. Idempotent. */
-    public void leave(long servedAt) {
+    public void leave(long servedRevision) {
       var places = queues.get(queue);
       if (places == null || !places.remove(revision, this)) {
         return;
@@ -91,7 +92,7 @@ public final class LocalQueues {
       Place next = places.firstEntry().getValue();
       if (!next.active) {
         next.active = true;
-        next.waiter.activate(servedAt);
+        next.waiter.activate(servedRevision);
       }
     }
   }

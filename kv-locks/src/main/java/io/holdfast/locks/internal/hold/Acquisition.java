@@ -180,7 +180,9 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   private void expire() {
     if (!over()) {
       var error =
-          contended ? session.storeError(lastError) : session.unanswered(lastError, elapsed());
+          contended
+              ? session.timeoutCause(lastError)
+              : session.unansweredCause(lastError, elapsed());
       end(LockListener.Outcome.TIMED_OUT);
       deliver(() -> mapper.notGranted(error), () -> {});
     }

@@ -26,7 +26,7 @@ final class CallerQueue {
   /** How often the oldest caller must miss the lock before the callers share their loops. */
   private static final int MISSES_FOR_OVERLOAD = 3;
 
-  /** Enough to keep the store's queue filled while granted tickets are being replaced. */
+  /** No loop is added beyond this many, which keep the store's queue filled between grants. */
   private static final int SHARED_LOOPS = 4;
 
   /** An overload is over when the oldest caller has not given up for this long. */
@@ -37,7 +37,10 @@ final class CallerQueue {
   private final Consumer<CallerQueue> onEmpty;
   private final Set<Entry> callers = new LinkedHashSet<>();
 
-  /** The callers that wait for the acquire window, and know nothing about the lock yet. */
+  /**
+   * The callers that wait for room among the client's requests, and know nothing about the lock
+   * yet.
+   */
   private final Set<Entry> unsent = new LinkedHashSet<>();
 
   /** The misses since the queue last {@linkplain #hasRecovered recovered}. */
@@ -77,8 +80,8 @@ final class CallerQueue {
   }
 
   /**
-   * Returns whether an overload has just ended. The present callers then get a loop each, and later
-   * ones need a new queue.
+   * Retires this queue if an overload has just ended, and returns whether it did. The present
+   * callers then get a loop each, and later ones need a new queue.
    */
   boolean retireIfRecovered() {
     if (shared == null || !hasRecovered()) {

@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The {@link EvictionMonitor} finds that its entry was removed or replaced.
  * </ul>
  *
- * <p>All but the first are a loss. {@link HoldPhase} decides at once, on any thread, and the
- * mailbox then runs {@link #releaseEntry} or {@link #lost(LossReason)}.
+ * <p>The holder sees all but the first as a loss, even the closing of its own client. {@link
+ * HoldPhase} decides at once, on any thread, and the mailbox then runs {@link #releaseEntry} or
+ * {@link #onLoss}.
  *
  * <p>State shared between threads is volatile, or in {@link HoldPhase}, {@link HoldClock}, {@link
  * LeaseValidity} and {@link StateCallbacks}. The rest is confined to the session's mailbox.
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
   private static final Log log = Log.of(HeldLock.class);
 
+  /** Whether the application has code running under this hold, which a close must respect. */
   final HoldWork work = new HoldWork(this);
 
   private final HoldRegistry registry;
@@ -171,14 +173,12 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   /** Notifies the holder, then releases the lock after the safety margin. */
   private void onTimeUp() {
     if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
-      lost(lost.reason());
+      onLoss(lost.reason());
       session.afterUrgent(lease.margin(), this::releaseLostEntry);
     }
   }
 
-  /**
-   * Releases the entry of a hold that was lost while its lease lives, and so would keep the entry.
-   */
+  /** Releases the entry of a lost hold. Its lease is still alive, so the store would keep it. */
   private void releaseLostEntry() {
     entry.startRelease(outcome -> {}, refused -> {});
   }
@@ -218,6 +218,10 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return token;
   }
 
+  /**
+   * Can be false before the hold {@linkplain #isOver is over}: after {@link #dismiss}, and after an
+   * apparent suspend of the machine, until a renewal shows that the lease has survived.
+   */
   @Override
   public boolean held() {
     return !dismissed && phase.held();
@@ -408,14 +412,11 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   /** Releases without waiting for the margin, because a holder whose time is up has now stopped. */
   private void releaseAfterTimeUp(LossReason timeUp) {
-    lost(timeUp);
+    onLoss(timeUp);
     releaseLostEntry();
   }
 
-  /**
-   * Releases the entry, which would otherwise last as long as the lease that is kept for other
-   * holds.
-   */
+  /** Frees this lock while a closed client keeps its lease for the work under other holds. */
   CompletableFuture<ReleaseOutcome> releaseFromKeptLease() {
     if (phase.now() instanceof HoldState.Lost) {
       var done = new CompletableFuture<ReleaseOutcome>();
@@ -480,7 +481,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Override
-  public void lost(LossReason reason) {
+  public void onLoss(LossReason reason) {
     phase.lose(reason);
     // Notify with the first reason; another thread may have recorded one already.
     if (!lossPublished && phase.now() instanceof HoldState.Lost first) {
@@ -502,7 +503,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
       callbacks.publish(state);
       released.complete(ReleaseOutcome.RELEASED);
     }
-    lost(reason);
+    onLoss(reason);
   }
 
   private void notifyLoss(HoldState.Lost how) {

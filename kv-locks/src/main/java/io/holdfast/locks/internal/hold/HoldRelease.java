@@ -121,9 +121,9 @@ final class HoldRelease {
 
   private void released(boolean handedOver) {
     if (handedOver) {
-      session.busy.add(keys);
+      session.recentlyBusy.add(keys);
     } else {
-      session.busy.remove(keys);
+      session.recentlyBusy.remove(keys);
     }
     done.accept(handedOver ? ReleaseOutcome.HANDED_OVER : ReleaseOutcome.RELEASED);
   }

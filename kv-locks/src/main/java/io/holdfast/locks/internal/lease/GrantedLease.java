@@ -136,7 +136,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   @SuppressWarnings("ReferenceEquality") // See REVOKED.
-  public void lost(LossReason reason) {
+  public void onLoss(LossReason reason) {
     span.end();
     finishRenewals(Long.MAX_VALUE, gone());
     if (reason != REVOKED) {

@@ -47,7 +47,7 @@ record LeasedGroup(LeaseClient client, GroupKeys keys) implements Group {
 
   @Override
   public CompletableFuture<List<Member>> membersAsync() {
-    return client.session.requestAsync(
+    return client.session.callOnce(
         bucket -> bucket.entriesAsync(keys.filter()), found -> keys.members(found.items()));
   }
 

@@ -18,8 +18,20 @@ import io.holdfast.locks.internal.session.SessionLease;
 import io.holdfast.locks.internal.session.TicketWatch;
 
 /**
- * One attempt to acquire a mutex; see "Acquiring" in {@code docs/contributing/lock-protocol.md}.
- * Confined to the session's mailbox.
+ * One attempt to acquire a mutex. The mutex is a key in the store, and each waiter has a key in its
+ * queue, a <em>ticket</em>. The attempt takes these steps:
+ *
+ * <ol>
+ *   <li>{@link #tryImmediate} takes the lock if it is free and nobody waits.
+ *   <li>Otherwise, {@link #queueIfHeld} or {@link #queueUnconditionally} writes a ticket.
+ *   <li>{@link #waitFor} watches the preceding ticket, or the lock. If an older waiter of this
+ *       client watches already, the attempt is <em>parked</em> until {@link #activate}.
+ *   <li>The holder's release hands the lock over, or {@link #acquireAsHead} takes the free lock.
+ * </ol>
+ *
+ * <p>Whenever the situation is unknown, {@link #refresh} reads it, and {@link #decide} chooses the
+ * step. Confined to the session's mailbox. See also "Acquiring" in {@code
+ * docs/contributing/lock-protocol.md}.
  */
 final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   /**
@@ -29,7 +41,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   private static final int MAX_TURNS = 2;
 
   private final LockKeys keys;
-  private final boolean queueing;
+  private final boolean mayQueue;
   private final String ticketKey;
   private final MutexWrites writes;
   private final DeferredKeyWatcher watcher;
@@ -38,12 +50,14 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   private boolean orphaned;
 
   private int turns;
+
+  /** The revision of the ticket, which is its position in the queue, or 0. */
   private long ticketRevision;
 
   MutexAttempt(Session session, SessionLease lease, MutexRequest request, AttemptListener ending) {
     super(session, lease, request.requester(), request.value(), ending);
     this.keys = request.keys();
-    this.queueing = request.queueing();
+    this.mayQueue = request.queueing();
     this.ticketKey = keys.ticket(lease.ref(), record.attempt());
     this.writes = new MutexWrites(keys, record, ticketKey);
     this.watcher =
@@ -52,7 +66,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
             keys,
             ticketKey,
             this::refresh,
-            this::event,
+            this::onChange,
             () -> requests.retryLater(this::refresh));
   }
 
@@ -63,8 +77,8 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
 
   @Override
   public void begin() {
-    if (queueing && session.busy.contains(keys)) {
-      queueBehind();
+    if (mayQueue && session.recentlyBusy.contains(keys)) {
+      queueIfHeld();
     } else {
       tryImmediate();
     }
@@ -76,6 +90,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
     watcher.end();
   }
 
+  /** Returns whether the lock is free, or was granted since this attempt has queued. */
   @Override
   protected boolean hasMoved(RangeResult lock) {
     return lock.first()
@@ -98,27 +113,28 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   }
 
   private void acquiredImmediately(Result.Committed committed) {
-    session.busy.remove(keys);
+    session.recentlyBusy.remove(keys);
     granted(committed.token(0), committed.firstRevision());
   }
 
   private void notTaken(Result.Refused why) {
-    session.busy.add(keys);
-    if (!queueing) {
+    session.recentlyBusy.add(keys);
+    if (!mayQueue) {
       session.foreign.suspect(keys);
-      busy();
+      busy(); // Ends the attempt without the lock.
     } else if (MutexWrites.wasHeld(why) && turns++ < MAX_TURNS) {
-      queueBehind();
+      queueIfHeld();
     } else {
-      queue();
+      queueUnconditionally();
     }
   }
 
+  /** If the write may have been applied, a later read shows whether this attempt holds the lock. */
   private void immediateFailed(Throwable error) {
     if (!(error instanceof IndeterminateException)) {
       requests.retryOrFail(error, this::tryImmediate);
-    } else if (queueing) {
-      queue();
+    } else if (mayQueue) {
+      queueUnconditionally();
     } else {
       resolveOutcome();
     }
@@ -128,7 +144,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
    * Queues only if the lock is held. The holder's release will find the ticket, so no read is
    * needed.
    */
-  private void queueBehind() {
+  private void queueIfHeld() {
     lease.ticketWatch().add(ticketKey, this);
     enqueue(
         keys.queue(),
@@ -144,11 +160,11 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
             tryImmediate();
           }
         },
-        this::queue);
+        this::queueUnconditionally);
   }
 
   /** Queues regardless of the lock's state. */
-  private void queue() {
+  private void queueUnconditionally() {
     lease.ticketWatch().add(ticketKey, this);
     // A refusal means that an earlier request was applied.
     enqueue(
@@ -156,7 +172,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
         writes.queue(),
         committed -> queuedAt(committed.firstRevision()),
         why -> queuedAt(why.actualRevision()),
-        this::queue);
+        this::queueUnconditionally);
   }
 
   private void queuedAt(long revision) {
@@ -173,13 +189,14 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
     }
   }
 
-  private void activate(long servedAt) {
+  /** {@code servedRevision} is where the older waiter got the lock, or 0 if it gave up. */
+  private void activate(long servedRevision) {
     if (requests.over()) {
       return;
     }
-    if (servedAt > 0) {
+    if (servedRevision > 0) {
       // The lock is held, so the situation is the same as just after queueing behind a holder.
-      watcher.waitFor(keys.lock(), servedAt);
+      watcher.waitFor(keys.lock(), servedRevision);
     } else {
       watcher.shorten();
       refresh();
@@ -207,18 +224,20 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
         error -> requests.retryOrFail(error, this::refresh));
   }
 
-  private void decide(QueueSnapshot line, long assumedRevision) {
+  /** The read found the predecessor of a ticket at {@code assumedRevision}. */
+  private void decide(QueueSnapshot queue, long assumedRevision) {
     if (requests.over()) {
       return;
     }
 
-    Entry lock = line.lock();
-    Entry mine = line.mine();
-    Entry before = line.before();
+    Entry lock = queue.lock();
+    Entry mine = queue.mine();
+    Entry predecessor = queue.before();
     if (lock != null && LockRecord.belongsTo(lock, record.attempt())) {
       if (mine == null) {
         granted(LockRecord.token(lock), lock.revision());
       } else {
+        // A leftover ticket would block the queue. The next refresh reports the grant.
         remove(mine);
       }
     } else if (mine == null) {
@@ -228,16 +247,16 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
     } else {
       if (lock != null) {
         session.foreign.check(keys, lock);
-      } else if (before != null && isActive()) {
+      } else if (predecessor != null && isActive()) {
         // No release will hand a free lock over.
         watcher.watchAtOnce();
       }
-      if (before != null && LockRecord.isForeignTicket(before)) {
-        remove(before);
-      } else if (before != null) {
-        waitFor(before.key(), line.revision());
+      if (predecessor != null && LockRecord.isForeignTicket(predecessor)) {
+        remove(predecessor);
+      } else if (predecessor != null) {
+        waitFor(predecessor.key(), queue.revision());
       } else if (lock != null) {
-        waitFor(keys.lock(), line.revision());
+        waitFor(keys.lock(), queue.revision());
       } else {
         acquireAsHead();
       }
@@ -271,7 +290,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   }
 
   /** Handles a change of the lock or of the preceding ticket. */
-  private void event(Entry entry) {
+  private void onChange(Entry entry) {
     orphaned |= entry.isMarker() && entry.reason() == MarkerReason.LEASE_ENDED;
     if (entry.key().equals(keys.lock()) && !entry.isMarker()) {
       if (LockRecord.belongsTo(entry, record.attempt())) {

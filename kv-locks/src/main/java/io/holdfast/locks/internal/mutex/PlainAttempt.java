@@ -101,7 +101,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     if (over) {
       return;
     }
-    if (session.busy.contains(keys)) {
+    if (session.recentlyBusy.contains(keys)) {
       queue();
     } else {
       take();
@@ -180,7 +180,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     }
     if (ticket == null && session.options.random().nextInt(GRANTS_PER_TICKET) == 0) {
       // Otherwise a client that reacquires immediately would starve the waiters.
-      session.busy.add(keys);
+      session.recentlyBusy.add(keys);
     }
     lock = null;
     end();
@@ -199,7 +199,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
           }
 
           @Override
-          public void lost(LossReason reason) {
+          public void onLoss(LossReason reason) {
             gone();
           }
         });
@@ -211,7 +211,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
       return;
     }
     if (error instanceof AlreadyExistsException) {
-      session.busy.add(keys);
+      session.recentlyBusy.add(keys);
       queueOrFail();
     } else if (!Session.isRetryable(error)) {
       failed(error);
@@ -342,7 +342,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     await(keys.lock(), line.revision(), true);
     if (line.lock() == null) {
       if (found.items().size() == 1) {
-        session.busy.remove(keys);
+        session.recentlyBusy.remove(keys);
       }
       take();
     }
@@ -396,7 +396,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
 
   /** Restarts the attempt because its ticket expired or was removed. */
   @Override
-  public void lost(LossReason reason) {
+  public void onLoss(LossReason reason) {
     gone();
   }
 

@@ -55,7 +55,7 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
           }
 
           @Override
-          public void lost(LossReason reason) {
+          public void onLoss(LossReason reason) {
             failed.accept(null);
           }
         };

@@ -138,6 +138,6 @@ public final class QueuedMutex implements Mutex {
         () ->
             registry
                 .session()
-                .requestAsync(bucket -> bucket.getAsync(keys.lock()), Optional::isPresent));
+                .callOnce(bucket -> bucket.getAsync(keys.lock()), Optional::isPresent));
   }
 }

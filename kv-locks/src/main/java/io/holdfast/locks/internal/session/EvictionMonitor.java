@@ -28,7 +28,7 @@ public final class EvictionMonitor {
   public interface Monitored {
     HoldKeys keys();
 
-    void lost(LossReason reason);
+    void onLoss(LossReason reason);
   }
 
   /** Must be well below the TTL of an eviction notice. */
@@ -121,7 +121,7 @@ public final class EvictionMonitor {
   private void evicted(Entry notice) {
     Monitored held = holds.get(LockKeys.attempt(notice.key()));
     if (held != null) {
-      held.lost(new LossReason.Forced(LockRecord.label(notice)));
+      held.onLoss(new LossReason.Forced(LockRecord.label(notice)));
     }
   }
 
@@ -132,7 +132,8 @@ public final class EvictionMonitor {
       return;
     }
     var holder = now == null ? null : LockRecord.of(now);
-    held.lost(holder == null ? new LossReason.Forced() : new LossReason.TakenOver(holder.owner()));
+    held.onLoss(
+        holder == null ? new LossReason.Forced() : new LossReason.TakenOver(holder.owner()));
   }
 
   /** Accepts expiry markers too, because the lease reports those losses. */

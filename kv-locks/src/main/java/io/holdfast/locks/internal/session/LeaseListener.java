@@ -16,5 +16,5 @@ public interface LeaseListener {
   default void atRisk() {}
 
   /** Called once, when the lease ends. */
-  void lost(LossReason reason);
+  void onLoss(LossReason reason);
 }

@@ -28,7 +28,10 @@ final class LeaseRemoval {
     DELETE,
     /** As {@link #DELETE}, except that only closing deletes a lease with working holders. */
     KEEP_AFTER_LOSS,
-    /** As {@link #DELETE}, except that a closed lease stays until {@link #delete} or its expiry. */
+    /**
+     * As {@link #DELETE}, except that a closed lease stays until {@link #deleteIfAwaitingHolders}
+     * or its expiry.
+     */
     KEEP_AFTER_CLOSE
   }
 
@@ -71,7 +74,7 @@ final class LeaseRemoval {
     if (policy == Policy.KEEP_AFTER_CLOSE) {
       gone.complete(true);
     } else {
-      delete();
+      deleteIfAwaitingHolders();
     }
   }
 
@@ -96,7 +99,7 @@ final class LeaseRemoval {
     if (phase == Phase.AWAITING_HOLDERS && session.renewals.isFull()) {
       timer = session.afterUrgent(record.ttl(), this::expired);
     } else {
-      delete();
+      deleteIfAwaitingHolders();
     }
   }
 
@@ -105,12 +108,12 @@ final class LeaseRemoval {
       phase = Phase.REMOVING;
       gone.complete(true);
     } else {
-      delete();
+      deleteIfAwaitingHolders();
     }
   }
 
   /** Deletes the lease now, if it only stays for its holders to stop. */
-  void delete() {
+  void deleteIfAwaitingHolders() {
     if (phase == Phase.AWAITING_HOLDERS) {
       phase = Phase.REMOVING;
       timer.cancel();

@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
+ * Renews a lease every third of its TTL, without waiting for late replies. Several renewals can
+ * therefore be unconfirmed. Each has a sequence number, which it stores in the lease key, so that a
+ * read shows which one was applied. Each expects the last known revision of that key, so that it
+ * cannot revive an expired lease; of those that expect the same revision, one succeeds.
  *
  * <p>A renewal takes these steps:
  *
@@ -28,6 +31,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>The window calls {@link #send} when it has room.
  *   <li>{@link #confirm} extends the lease's validity, counted from the time of sending.
  * </ol>
+ *
+ * <p>A renewal that is due is sent even while the last one is unanswered, unless renewals are not
+ * automatic. One that is requested waits for that answer.
  *
  * <p>A failed renewal is retried until the validity ends. This class ends it only if the store
  * shows that the lease or its bucket is gone.
@@ -53,9 +59,9 @@ final class LeaseRenewal {
   private long revision;
 
   /** The revision that the latest renewal expects. */
-  private long lastExpected;
+  private long lastExpectedRevision;
 
-  // Sequence numbers of renewals. The creation has number 0.
+  // Sequence numbers of renewals, with lastConfirmed <= lastSent. The creation has number 0.
   private long lastSent;
   private long lastConfirmed;
 
@@ -79,7 +85,7 @@ final class LeaseRenewal {
   private Scheduler.Cancellation timer = () -> {};
 
   /** When {@link #timer} should fire. */
-  private long dueNanos;
+  private long timerNanos;
 
   /**
    * Creates the renewal loop without starting it.
@@ -99,7 +105,7 @@ final class LeaseRenewal {
     this.record = record;
     this.validity = validity;
     this.confirmedSendTime = created;
-    this.dueNanos = created.nanos();
+    this.timerNanos = created.nanos();
     this.creationRevision = revision;
     this.revision = revision;
     this.onConfirmed = onConfirmed;
@@ -168,7 +174,7 @@ final class LeaseRenewal {
 
   /** Marks a renewal as due if the timer is late, because an error may have swallowed it. */
   void checkTimer() {
-    if (session.clock.nanos() - dueNanos > record.ttl().toNanos() / 20) {
+    if (session.clock.nanos() - timerNanos > record.ttl().toNanos() / 20) {
       markDue();
     }
   }
@@ -209,8 +215,8 @@ final class LeaseRenewal {
             ? unconfirmed.lastEntry().getValue()
             : confirmedSendTime;
     long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
-    boolean stuck = since(latest).toNanos() > record.ttl().toNanos() / 4;
-    if (!awaitingReply || stuck) {
+    boolean probablyLost = since(latest).toNanos() > record.ttl().toNanos() / 4;
+    if (!awaitingReply || probablyLost) {
       // Requests that were lost must not fill the window until they time out.
       session.renewals.freeSlot(this);
     }
@@ -235,24 +241,25 @@ final class LeaseRenewal {
     unconfirmed.put(number, now);
     schedule(untilNext(now));
     var value = record.value();
-    long expected = revision;
-    lastExpected = expected;
+    long expectedRevision = revision;
+    lastExpectedRevision = expectedRevision;
+    // The lambda runs at once, or with a revision at least as new once the bucket has reopened.
     session.requestUrgent(
         bucket ->
             bucket.updateAsync(
                 record.key(), value, revision, record.options(number, creationRevision)),
         newRevision -> onReply(number, now, newRevision),
-        error -> onError(number, now, value, expected, error));
+        error -> onError(number, now, value, expectedRevision, error));
   }
 
   private void onReply(long number, Timestamp sendTime, long newRevision) {
     Duration took = since(sendTime);
     session.events.renewed(true, took);
     session.renewals.recordRoundTrip(took.toNanos());
-    boolean outdatesLater = number < lastSent && newRevision > revision;
+    boolean laterRenewalsWillFail = number < lastSent && newRevision > revision;
     confirm(number, newRevision);
     endWaitFor(number);
-    if (outdatesLater) {
+    if (laterRenewalsWillFail) {
       // The later renewals expect the old revision, so their replies are not worth awaiting.
       awaitingReply = false;
       markDue();
@@ -261,7 +268,7 @@ final class LeaseRenewal {
   }
 
   private void onError(
-      long number, Timestamp sendTime, Bytes value, long expected, Throwable error) {
+      long number, Timestamp sendTime, Bytes value, long expectedRevision, Throwable error) {
     session.events.renewed(false, since(sendTime));
     if (!stopped && isRefusal(error)) {
       record.refused(value, error);
@@ -272,7 +279,7 @@ final class LeaseRenewal {
     }
     endWaitFor(number);
     // If a later renewal expects a newer revision, its reply makes a read unnecessary.
-    if (!(error instanceof WrongRevisionException && expected < lastExpected)) {
+    if (!(error instanceof WrongRevisionException && expectedRevision < lastExpectedRevision)) {
       retryOrEnd(error);
     }
   }
@@ -360,7 +367,7 @@ final class LeaseRenewal {
 
   private void schedule(Duration delay) {
     timer.cancel();
-    dueNanos = session.clock.nanos() + delay.toNanos();
+    timerNanos = session.clock.nanos() + delay.toNanos();
     timer = session.afterRepeatable(delay, this::markDue);
   }
 

@@ -65,7 +65,7 @@ public final class LeaseStatusReporter implements LeaseListener {
   }
 
   @Override
-  public void lost(LossReason reason) {
+  public void onLoss(LossReason reason) {
     moved(ended(reason));
   }
 

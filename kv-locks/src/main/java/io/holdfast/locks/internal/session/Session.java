@@ -61,11 +61,15 @@ import org.jspecify.annotations.Nullable;
  * release. The application's code may block, and therefore runs {@linkplain #runOutside outside}.
  *
  * <p>Code in the mailbox reaches the store through {@link #request}. Other threads start an
- * operation with {@link #call}, {@link #update} or {@link #requestAsync}.
+ * operation with {@link #call}, {@link #update} or {@link #callOnce}.
  *
  * <p>After an {@link Error} in any task, a ticket or lock may be left in the store with nobody to
  * remove it. The session then ends its leases, fails its calls and starts afresh ({@link
  * #recover}).
+ *
+ * <p>The public fields are the collaborators that every kind of lock needs, so that each receives
+ * only the session. The methods come in this order: recovery, the store's capabilities, tasks and
+ * timers, leases and closing, requests and calls, and the causes of failures.
  */
 public final class Session implements Supervisor.Client {
   /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
@@ -92,7 +96,7 @@ public final class Session implements Supervisor.Client {
   public final PendingFutures futures = new PendingFutures();
 
   // What recent replies have shown about locks, which saves requests.
-  public final BusyLocks busy = new BusyLocks();
+  public final BusyLocks recentlyBusy = new BusyLocks();
   public final RecentContention contention = new RecentContention();
 
   // Not final: recover replaces them, because an error may have leaked their permits and turns.
@@ -102,7 +106,7 @@ public final class Session implements Supervisor.Client {
   public volatile Cleanups cleanups = new Cleanups();
 
   /** Whether a lease with holds is left to expire after an error, instead of being deleted. */
-  public volatile boolean expiresAfterErrors;
+  public volatile boolean keepsLeasesOnError;
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
@@ -133,7 +137,7 @@ public final class Session implements Supervisor.Client {
         new Supervisor("the client of bucket '" + options.bucket() + "'", options.scheduler());
     this.scheduler = supervisor.scheduler();
     this.clock = scheduler.clock();
-    // A lambda would load Micrometer, which is optional.
+    // Not Optional.map: its lambda would load Micrometer, which may be absent.
     this.events =
         options.meters().isEmpty()
             ? LockListener.NONE
@@ -340,7 +344,7 @@ public final class Session implements Supervisor.Client {
   public SessionLease createLease(LeasedKey key) {
     var begun = new SessionLease(this, key);
     leases.add(begun);
-    var unused = begun.gone().thenAccept(alive -> leases.remove(begun));
+    var unused = begun.removed().thenAccept(alive -> leases.remove(begun));
     begun.create();
     return begun;
   }
@@ -479,7 +483,7 @@ public final class Session implements Supervisor.Client {
    * Starts a {@link #call} that sends one request, and converts its reply with {@code view}. It
    * needs no timer, so it is answered even after the client has closed.
    */
-  public <A, T> CompletableFuture<T> requestAsync(
+  public <A, T> CompletableFuture<T> callOnce(
       Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
     return call(
         "send a request",
@@ -529,13 +533,13 @@ public final class Session implements Supervisor.Client {
    * Explains the timeout of a call that has had a reply. Returns {@code lastError} if there is one,
    * or an error if the store has stopped responding, or null if the call was merely kept waiting.
    */
-  public @Nullable Throwable storeError(@Nullable Throwable lastError) {
+  public @Nullable Throwable timeoutCause(@Nullable Throwable lastError) {
     return lastError == null ? requests.reachability.overdueError() : lastError;
   }
 
   /** Explains the timeout of a call that the store has not answered at all in {@code waited}. */
-  public Throwable unanswered(@Nullable Throwable lastError, Duration waited) {
-    Throwable known = storeError(lastError);
+  public Throwable unansweredCause(@Nullable Throwable lastError, Duration waited) {
+    Throwable known = timeoutCause(lastError);
     return known != null
         ? known
         : new UnavailableException(

@@ -218,7 +218,7 @@ public final class SessionLease {
   public void add(LeaseListener listener) {
     LossReason ended = validity().ended();
     if (isOver() && ended != null) {
-      listener.lost(ended);
+      listener.onLoss(ended);
     } else {
       listeners.add(listener);
     }
@@ -408,7 +408,7 @@ public final class SessionLease {
   void beginAbort(LossReason reason) {
     if (validity != null) {
       expiresAfterError |=
-          session.expiresAfterErrors && listeners.stream().anyMatch(LeaseListener::isHolder);
+          session.keepsLeasesOnError && listeners.stream().anyMatch(LeaseListener::isHolder);
       phase = isOver() ? phase : Phase.ABORTING;
       validity.end(reason);
     }
@@ -464,7 +464,7 @@ public final class SessionLease {
       removal.now();
     }
     for (LeaseListener listener : List.copyOf(listeners)) {
-      listener.lost(reason);
+      listener.onLoss(reason);
       listeners.remove(listener);
     }
     if (first) {
@@ -521,7 +521,7 @@ public final class SessionLease {
   }
 
   /** Returns the future of {@link #close} without closing the lease. */
-  CompletableFuture<Boolean> gone() {
+  CompletableFuture<Boolean> removed() {
     return removal.gone;
   }
 
@@ -535,9 +535,8 @@ public final class SessionLease {
     }
     if (validity != null) {
       validity.end(new LossReason.Closed());
-      // After a close no holder needs the safety margin, so delete a lost lease now.
-      // A lease that was valid until here is not affected: notifyAndRemove removes it later.
-      removal.delete();
+      // A lease that was lost earlier may still wait out the safety margin, which a close ends.
+      removal.deleteIfAwaitingHolders();
     } else if (!isOver()) {
       phase = Phase.OVER;
       var failed = List.copyOf(pending);
@@ -567,7 +566,7 @@ public final class SessionLease {
    * a closed client may have none.
    */
   public CompletableFuture<Void> deleteKept() {
-    removal.delete();
+    removal.deleteIfAwaitingHolders();
     return removal.attempted;
   }
 

@@ -80,7 +80,7 @@ class QueuedAccess implements Acquirable {
   final CompletableFuture<Boolean> isHeldAsync() {
     return registry
         .session()
-        .requestAsync(
+        .callOnce(
             bucket -> bucket.rangesAsync(List.of(KeyRange.oldest(holders, 0))),
             found -> found.items().get(0).count() > 0);
   }
@@ -119,7 +119,7 @@ class QueuedAccess implements Acquirable {
   public final CompletableFuture<AccessStatus> statusAsync() {
     return registry
         .session()
-        .requestAsync(
+        .callOnce(
             bucket -> bucket.entriesAsync(holders + '*', keys.queue(holders) + '>'), this::status);
   }
 

@@ -70,7 +70,7 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   public CompletableFuture<Integer> availablePermitsAsync() {
     var ranges = List.of(KeyRange.key(keys.size()), KeyRange.oldest(keys.held(), 0));
     return session
-        .requestAsync(bucket -> bucket.rangesAsync(ranges), Listing::items)
+        .callOnce(bucket -> bucket.rangesAsync(ranges), Listing::items)
         .thenApply(found -> available(found.get(0), found.get(1)));
   }
 

@@ -122,7 +122,7 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
   }
 
   @Override
-  public void activate(long servedAt) {
+  public void activate(long servedRevision) {
     refresh();
   }
 

@@ -27,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code CLOSED}: the connection has ended, or this class has reset it ({@link #disconnect}).
- *   <li>{@code SILENT}: a call has waited for the limit, and a {@link Probe} has no answer.
+ *   <li>{@code SILENT}: a call has waited for the limit, and a {@link Probe} has no answer. A large
+ *       write or other input extends that wait.
  *   <li>{@code UNREADY}: a call has waited for the limit, and the server says that it accepts no
  *       writes; or it announces a shutdown.
  *   <li>{@code LATE}: a lease renewal has waited for the limit. The client moves only if another
- *       server confirms the renewal first.
+ *       server answers the renewal first.
  *   <li>{@code LEADER}: the server is a follower, and the options ask for the leader.
  * </ul>
  *
@@ -75,8 +76,11 @@ final class Failover<C extends ServerConnection>
   /** The refusals that have been logged since the last connection. */
   private final Set<String> loggedRefusals = new HashSet<>();
 
-  /** A late lookup is followed once for each host and fault, because its answers may rotate. */
-  private final Set<String> followedHosts = new HashSet<>();
+  /**
+   * The names whose late DNS answer has moved the client since the last fault. Each does so only
+   * once, because answers may rotate.
+   */
+  private final Set<String> hostsLeftAfterLookup = new HashSet<>();
 
   private volatile @Nullable C current;
   private volatile boolean connected;
@@ -93,7 +97,7 @@ final class Failover<C extends ServerConnection>
   private long progressAtPostponedProbe = -1;
 
   /** When the connection was lost, or the latest attempt began. */
-  private long attemptNanos;
+  private long lastActivityNanos;
 
   private boolean leaderCheckDue;
   private boolean closed;
@@ -151,7 +155,7 @@ final class Failover<C extends ServerConnection>
       return;
     }
     Duration longestPause = context.timeout().plus(options.longestBackoff()).multipliedBy(3);
-    if (connected ? connection.isBroken() : now() - attemptNanos > longestPause.toNanos()) {
+    if (connected ? connection.isBroken() : now() - lastActivityNanos > longestPause.toNanos()) {
       mailbox.execute(() -> reconnect("the connection has stopped working"));
     }
   }
@@ -254,6 +258,7 @@ final class Failover<C extends ServerConnection>
     return context.scheduler().clock().nanos();
   }
 
+  /** Switches to the connection that a search has found, and then considers the leader. */
   @Override
   public void use(C next, Health health, Reason reason) {
     C old = current;
@@ -279,7 +284,8 @@ final class Failover<C extends ServerConnection>
       leaderCheckDue = false;
     } else if (reason == Reason.LEADER || slowness.isSlow()) {
       checkLeaderSoon();
-    } else if (health.ready() && followLeader(next, health)) {
+    } else if (health.ready() && startMovingToLeader(next, health)) {
+      // The first connect returns when that move ends, but a dead address must not hold it up.
       context.after(
           FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> firstConnection.complete(null));
       return;
@@ -319,17 +325,20 @@ final class Failover<C extends ServerConnection>
     }
   }
 
-  /** The name may have moved to a standby, which a prompt lookup would have led to. */
+  /**
+   * Called for each DNS answer. If the client had to use an old address of a name that now leads
+   * elsewhere, perhaps to a standby, it reconnects.
+   */
   @Override
   public void resolved() {
     C connection = current;
-    var followed = new HashSet<>(followedHosts);
+    var left = new HashSet<>(hostsLeftAfterLookup);
     if (connection != null
         && connected
         && servers.isOutdated(connection.endpoint())
-        && followed.add(connection.endpoint().url().host())) {
+        && left.add(connection.endpoint().url().host())) {
       disconnect(connection, "its name now leads to another address");
-      followedHosts.addAll(followed);
+      hostsLeftAfterLookup.addAll(left);
     }
   }
 
@@ -343,7 +352,7 @@ final class Failover<C extends ServerConnection>
   }
 
   /** Starts moving to the leader if the options ask for that, and returns whether it did. */
-  private boolean followLeader(C connection, Health health) {
+  private boolean startMovingToLeader(C connection, Health health) {
     if (!slowness.loginPause().isZero()) {
       checkLeaderSoon();
       return false;
@@ -396,7 +405,7 @@ final class Failover<C extends ServerConnection>
                       connection,
                       () -> {
                         servers.learn(health, connection);
-                        followLeader(connection, health);
+                        startMovingToLeader(connection, health);
                       }));
     }
   }
@@ -416,7 +425,7 @@ final class Failover<C extends ServerConnection>
       log.info("Disconnected from {}: {}", connection.endpoint().url(), cause);
     }
     connected = false;
-    attemptNanos = now();
+    lastActivityNanos = now();
     probe = null;
     connection.abort();
     startSearch(connection, Reason.CLOSED);
@@ -424,7 +433,7 @@ final class Failover<C extends ServerConnection>
 
   /** Looks for another server, and tries that of {@code connection} last. */
   private void startSearch(C connection, Reason reason) {
-    followedHosts.clear();
+    hostsLeftAfterLookup.clear();
     if (!closed) {
       servers.failed(connection.endpoint());
       search.start(reason);
@@ -433,7 +442,7 @@ final class Failover<C extends ServerConnection>
 
   @Override
   public ServerConnection.Events events(C connection) {
-    attemptNanos = now();
+    lastActivityNanos = now();
     return new ServerConnection.Events() {
       @Override
       public void closed() {
@@ -509,7 +518,7 @@ final class Failover<C extends ServerConnection>
     /** Other input counts for a while, because the answer may be queued behind a large transfer. */
     private void onOtherInput() {
       if (now() - sentNanos < options.requestTimeout().toNanos()) {
-        search.resolve(Reason.SILENT);
+        search.cancelIfFor(Reason.SILENT);
       } else {
         startSearch(connection, Reason.SILENT);
       }
@@ -551,7 +560,7 @@ final class Failover<C extends ServerConnection>
         disconnect(connection, "it did not answer a health check");
         return;
       }
-      search.resolve(Reason.SILENT);
+      search.cancelIfFor(Reason.SILENT);
       if (!health.ready()) {
         // Every node is unready during an election, which usually ends within the limit.
         if (waited().compareTo(overdue.limit()) >= 0 && !isPatient()) {
@@ -559,7 +568,7 @@ final class Failover<C extends ServerConnection>
         }
         return;
       }
-      search.resolve(Reason.UNREADY);
+      search.cancelIfFor(Reason.UNREADY);
       renewElsewhere(connection, overdue);
     }
   }

@@ -192,7 +192,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   /** Tries the leader once. Returns false if a more urgent search is running. */
   boolean startForLeader(ServerUrl leader) {
-    resolve(Reason.LEADER);
+    cancelIfFor(Reason.LEADER);
     Search begun = begin(Reason.LEADER);
     if (begun != null) {
       startRound(begun, List.of(leader));
@@ -233,7 +233,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   }
 
   /** Ends the search if it is for {@code why}, which no longer applies. */
-  void resolve(Reason why) {
+  void cancelIfFor(Reason why) {
     if (search != null && search.reason == why) {
       stop();
     }

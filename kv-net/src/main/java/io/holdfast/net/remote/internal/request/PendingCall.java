@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one call to completion, including retries and its timeout. An <em>attempt</em> is one
  * sending of the request. All attempts are equivalent, so a reply to any of them can complete the
- * call.
+ * call, except in {@link #sendOver}.
  *
  * <p>An <em>unordered</em> call, whose {@link #order} is null, retries on its own. The caller's
  * thread makes the first attempt and touches no state after sending it. From then on, state is
@@ -50,7 +50,7 @@ final class PendingCall implements Overdue.Renewal {
     /**
      * Ordered only: the reply is overdue, but may come with that of an unfinished earlier write.
      */
-    LATE,
+    OVERDUE_BEHIND_EARLIER,
     /** The next attempt waits for its time. */
     BACKING_OFF,
     /**
@@ -72,7 +72,7 @@ final class PendingCall implements Overdue.Renewal {
   private final long deadlineNanos;
 
   /** How long an attempt waits for its reply before the next may be sent. */
-  private final long attemptNanos;
+  private final long attemptTimeoutNanos;
 
   private final IntervalFunction backoff;
   private final Executor mailbox;
@@ -127,7 +127,7 @@ final class PendingCall implements Overdue.Renewal {
     this.deadlineTimer = deadlineTimer;
     this.startedNanos = clock.nanos();
     this.deadlineNanos = deadlineNanos;
-    this.attemptNanos = attemptTimeout.toNanos();
+    this.attemptTimeoutNanos = attemptTimeout.toNanos();
     this.backoff = backoff;
     this.mailbox = order == null ? new Mailbox(executor) : order;
     this.order = order;
@@ -194,7 +194,7 @@ final class PendingCall implements Overdue.Renewal {
   void start() {
     WriteOrder queue = order;
     if (queue == null) {
-      attempt();
+      advance();
     } else {
       queue.execute(() -> queue.add(this));
       // Queued, because a write can also finish while the order is sending.
@@ -221,7 +221,7 @@ final class PendingCall implements Overdue.Renewal {
     mailbox.execute(
         () -> {
           if (order == null && !outcome.isDone() && (phase.needsAttempt() || canRetry())) {
-            attempt();
+            advance();
           }
         });
   }
@@ -241,6 +241,11 @@ final class PendingCall implements Overdue.Renewal {
     mailbox.execute(() -> failNow(giveUpError(reason)));
   }
 
+  /**
+   * Tests another connection with a copy of this renewal. Unlike that of any other attempt, the
+   * reply only tells the failover whether to move. The copy still counts, because it may take
+   * effect.
+   */
   @Override
   public CompletionStage<Boolean> sendOver(
       Function<Transport.Outgoing, CompletionStage<Transport.Incoming>> connection) {
@@ -267,14 +272,15 @@ final class PendingCall implements Overdue.Renewal {
             .isEmpty();
   }
 
-  private void attempt() {
+  /** Sends the next attempt if that is possible now, and otherwise waits or fails the call. */
+  private void advance() {
     failUnlessSendable();
     if (outcome.isDone()) {
       return;
     }
     if (order != null && !order.isOldest(this)) {
       // Only the oldest write retries; becameOldest or the next chain resumes this one.
-      phase = phase.needsAttempt() ? Phase.AWAITING_TURN : Phase.LATE;
+      phase = phase.needsAttempt() ? Phase.AWAITING_TURN : Phase.OVERDUE_BEHIND_EARLIER;
       wakeIn(nanosLeft());
     } else if (order != null && phase.needsAttempt()) {
       // This sends the write through sendAfter, and all later ones behind it.
@@ -316,7 +322,7 @@ final class PendingCall implements Overdue.Renewal {
     int attempt = ++attempts;
     undecided++;
     boolean alwaysAnswered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
-    wakeIn(alwaysAnswered ? nanosLeft() : Math.min(nanosLeft(), attemptNanos));
+    wakeIn(alwaysAnswered ? nanosLeft() : Math.min(nanosLeft(), attemptTimeoutNanos));
     transport
         .request(message)
         .whenComplete(
@@ -461,8 +467,8 @@ final class PendingCall implements Overdue.Renewal {
   /** Called when all earlier writes have finished. */
   void becameOldest() {
     if (phase == Phase.AWAITING_TURN) {
-      attempt();
-    } else if (phase == Phase.LATE) {
+      advance();
+    } else if (phase == Phase.OVERDUE_BEHIND_EARLIER) {
       wakeIn(Math.min(nanosLeft(), SAME_BATCH_NANOS));
     }
   }
@@ -500,10 +506,10 @@ final class PendingCall implements Overdue.Renewal {
   /** Handles the end of a backoff or an attempt timeout. */
   private void onWake() {
     if (phase == Phase.SENT && isWrite() && nanosLeft() > 0 && transport.isSlow()) {
-      // The server answers every write, and would replicate a copy too.
-      wakeIn(Math.min(nanosLeft(), attemptNanos));
+      // Do not resend: the slow server will answer, and would replicate the copy too.
+      wakeIn(Math.min(nanosLeft(), attemptTimeoutNanos));
     } else if (phase.needsAttempt() || canRetry() || nanosLeft() <= 0) {
-      attempt();
+      advance();
     } else {
       wakeIn(nanosLeft());
     }

@@ -32,7 +32,7 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
   }
 
   /** Lets writes wait for space. During startup they fail, because nothing could end the wait. */
-  public void allowWaiting() {
+  public void allowWaitingForSpace() {
     started = true;
   }
 

@@ -38,7 +38,7 @@ final class SnapshotCopy extends SnapshotCopier {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /**
-   * The leader verifies the whole file before sending the first chunk, and a thin link takes long
+   * The leader verifies the whole file before sending the first chunk, and a slow link takes long
    * for each. The transport notices a silent leader much sooner.
    */
   private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(2);

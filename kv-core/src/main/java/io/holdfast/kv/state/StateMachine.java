@@ -164,7 +164,8 @@ public final class StateMachine implements AppliedState {
 
   @Override
   public LeaseTime nextDeadline() {
-    // A delay counts, so that an idle store logs the time that has passed.
+    // The end of a lock delay is a deadline too, so that an idle store logs the time that has
+    // passed.
     long next = delays.nextEnd(leaseNanos);
     for (BucketState bucket : buckets.all()) {
       next = Math.min(next, bucket.expiry.nextDeadline());

@@ -248,6 +248,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   /** Runs again after each event while the worker closes, until nothing is left to wait for. */
   private void leave() {
     if (departure == null) {
+      // The share stays reserved for the restart delay, in case this worker returns.
       var reserved = planWatch.reserve(id(), ownList);
       planWatch.close();
       assigned = Set.of();

@@ -26,7 +26,7 @@ final class CallerQueue {
   /** How often the oldest caller must miss the lock before the callers share their loops. */
   private static final int MISSES_FOR_OVERLOAD = 3;
 
-  /** No loop is added beyond this many, which keep the store's queue filled between grants. */
+  /** During an overload, no loop is added beyond this many, which keep the store's queue filled. */
   private static final int SHARED_LOOPS = 4;
 
   /** An overload is over when the oldest caller has not given up for this long. */
@@ -148,6 +148,7 @@ final class CallerQueue {
       }
       remove(this);
       if (shared == null) {
+        // The loop runs the callback only if the lock was free or changed hands meanwhile.
         ownLoop.cancel(wasOldest ? CallerQueue.this::onMiss : () -> {});
       } else {
         lastGiveUpNanos = wasOldest ? nanos() : lastGiveUpNanos;

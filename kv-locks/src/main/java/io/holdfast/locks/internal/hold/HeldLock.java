@@ -48,6 +48,18 @@ import org.jspecify.annotations.Nullable;
  * HoldPhase} decides at once, on any thread, and the mailbox then runs {@link #releaseEntry} or
  * {@link #onLoss}.
  *
+ * <p>The end of the hold and the removal of its <em>entry</em> from the store are separate:
+ *
+ * <ul>
+ *   <li>Every way to release leads to {@link #beginRelease}, and from there to {@link
+ *       #releaseEntry}.
+ *   <li>If the lease ends, the store removes the entry with it.
+ *   <li>After the maximum hold time, {@link #releaseLostEntry} removes it once the holder has had
+ *       the safety margin to stop, or sooner if the holder releases.
+ *   <li>If the client closes while application code still runs under the hold, {@link KeptLocks}
+ *       keeps the lease and the entry until that code has stopped.
+ * </ul>
+ *
  * <p>State shared between threads is volatile, or in {@link HoldPhase}, {@link HoldClock}, {@link
  * LeaseValidity} and {@link StateCallbacks}. The rest is confined to the session's mailbox.
  */
@@ -208,7 +220,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return lease.ref();
   }
 
-  /** Returns the time a holder has to stop after a loss that does not end its lease. */
+  /** Returns the safety margin: the time that a holder has to stop after its maximum hold time. */
   public Duration margin() {
     return lease.margin();
   }
@@ -320,7 +332,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public CompletableFuture<ReleaseOutcome> releaseAsync() {
-    releaseOrReport(session::postUrgent);
+    releaseOrRestartClient(session::postUrgent);
     if (released.isDone()) {
       return released.copy();
     }
@@ -348,14 +360,15 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public ReleaseOutcome release() throws InterruptedException {
-    releaseOrReport(session::runUrgent);
+    releaseOrRestartClient(session::runUrgent);
     return Waiting.on(released);
   }
 
   @Override
   public void close() {
-    releaseOrReport(session::runUrgent);
-    var freed = registry.kept().handedOver(this).thenCompose(done -> released);
+    releaseOrRestartClient(session::runUrgent);
+    // If a closed client has kept the lock for this work, wait until that is freed too.
+    var freed = registry.kept().whenFreed(this).thenCompose(done -> released);
     HoldWaits.awaitQuietly(() -> freed, name(), session.options.closeTimeout());
   }
 
@@ -364,10 +377,10 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
    */
   public void releaseUnclaimed() {
     session.postUrgent(entry::skipMinimumTime);
-    releaseOrReport(session::postUrgent);
+    releaseOrRestartClient(session::postUrgent);
   }
 
-  private void releaseOrReport(Executor mailbox) {
+  private void releaseOrRestartClient(Executor mailbox) {
     try {
       beginRelease(mailbox);
     } catch (Error e) {
@@ -382,15 +395,18 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
    * mailbox}.
    */
   private void beginRelease(Executor mailbox) {
-    HoldState before = phase.release();
+    // Null if this call has ended the hold.
+    HoldState earlierEnd = phase.release();
     work.end();
-    if (before == null) {
+    if (earlierEnd == null) {
       callbacks.publish(new HoldState.Released());
       mailbox.execute(this::releaseEntry);
-    } else if (before instanceof HoldState.Lost lost) {
+    } else if (earlierEnd instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
       if (work.isRunning()) {
-        // The lock stays in the store for that work, which kv-junit must not report as a leak.
+        // The loss has cancelled asynchronous work, which may run on despite end(). The lock stays
+        // in
+        // the store for it, which kv-junit must not report as a leak.
         ExpiringHolds.add(lost.reason() instanceof LossReason.Closed ? owner().key() : attemptId);
       } else if (lost.reason() instanceof LossReason.TimeUp) {
         mailbox.execute(() -> releaseAfterTimeUp(lost.reason()));

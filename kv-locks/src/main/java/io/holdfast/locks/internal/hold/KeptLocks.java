@@ -85,7 +85,7 @@ public final class KeptLocks {
   }
 
   /** Returns the hand-over of a task's lock, or a completed future if the lock was not kept. */
-  CompletableFuture<?> handedOver(HeldLock held) {
+  CompletableFuture<?> whenFreed(HeldLock held) {
     return tasks.getOrDefault(held, DONE);
   }
 
@@ -102,7 +102,7 @@ public final class KeptLocks {
     var handOvers =
         tasks.keySet().stream()
             .filter(Predicate.not(HeldLock::needsCurrentThread))
-            .map(this::handedOver)
+            .map(this::whenFreed)
             .toArray(CompletableFuture<?>[]::new);
     var done = CompletableFuture.anyOf(CompletableFuture.allOf(handOvers), firstClose);
     // After one TTL, nothing is left to hand over.

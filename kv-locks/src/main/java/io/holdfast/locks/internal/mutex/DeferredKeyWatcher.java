@@ -50,7 +50,7 @@ final class DeferredKeyWatcher extends KeyWatcher {
   }
 
   /** Shortens the delay, for a waiter that replaces one that was cancelled. */
-  void shorten() {
+  void shortenDelay() {
     maxDelay = HolderLeaseProbe.DELAY;
   }
 

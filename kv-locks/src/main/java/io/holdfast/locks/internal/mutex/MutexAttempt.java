@@ -198,7 +198,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
       // The lock is held, so the situation is the same as just after queueing behind a holder.
       watcher.waitFor(keys.lock(), servedRevision);
     } else {
-      watcher.shorten();
+      watcher.shortenDelay();
       refresh();
     }
   }

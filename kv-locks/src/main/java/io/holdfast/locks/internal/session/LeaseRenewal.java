@@ -27,13 +27,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <ol>
  *   <li>The timer or {@link #renewEarly} marks it as due, or a caller {@linkplain #requestRenewal
  *       requests} it.
- *   <li>{@link #enqueue} submits it to the session's {@link RenewalWindow}.
- *   <li>The window calls {@link #send} when it has room.
+ *   <li>{@link #enqueue} submits it to the session's {@link RenewalWindow}, which has a slot for
+ *       each of a limited number of unanswered renewals.
+ *   <li>The window calls {@link #send} when a slot is free.
  *   <li>{@link #confirm} extends the lease's validity, counted from the time of sending.
  * </ol>
  *
  * <p>A renewal that is due is sent even while the last one is unanswered, unless renewals are not
  * automatic. One that is requested waits for that answer.
+ *
+ * <p>For example, renewal 1 is slow, and renewal 2 is sent at the same revision. If the reply to 1
+ * then arrives, 2 must fail, so {@link #onReply} sends 3 at once with the new revision, and {@link
+ * #onError} ignores the failure of 2. If 2 fails first, {@link #verify} reads the key to learn
+ * whether 1 was applied or the lease is gone.
  *
  * <p>A failed renewal is retried until the validity ends. This class ends it only if the store
  * shows that the lease or its bucket is gone.
@@ -58,7 +64,7 @@ final class LeaseRenewal {
   /** The last known revision of the lease key. A renewal applies only at that revision. */
   private long revision;
 
-  /** The revision that the latest renewal expects. */
+  /** The value of {@link #revision} when renewal {@link #lastSent} was sent. */
   private long lastExpectedRevision;
 
   // Sequence numbers of renewals, with lastConfirmed <= lastSent. The creation has number 0.
@@ -119,6 +125,7 @@ final class LeaseRenewal {
   void stop() {
     stopped = true;
     timer.cancel();
+    // The lease may both wait for a slot and occupy one.
     session.renewals.withdraw(this);
     session.renewals.freeSlot(this);
     session.renewals.sendWaiting();
@@ -215,9 +222,9 @@ final class LeaseRenewal {
             ? unconfirmed.lastEntry().getValue()
             : confirmedSendTime;
     long safeNanos = record.ttl().minus(session.margin(record.ttl())).toNanos();
-    boolean probablyLost = since(latest).toNanos() > record.ttl().toNanos() / 4;
-    if (!awaitingReply || probablyLost) {
-      // Requests that were lost must not fill the window until they time out.
+    boolean replyOverdue = since(latest).toNanos() > record.ttl().toNanos() / 4;
+    if (!awaitingReply || replyOverdue) {
+      // Requests that get no reply must not fill the window until they time out.
       session.renewals.freeSlot(this);
     }
     session.renewals.submit(this, latest.nanos() + safeNanos, requested);

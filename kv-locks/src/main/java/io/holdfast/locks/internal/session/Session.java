@@ -233,7 +233,10 @@ public final class Session implements Supervisor.Client {
     }
   }
 
-  /** Like {@link #post}, ahead of any backlog. Only for the upkeep of leases and for releases. */
+  /**
+   * Like {@link #post}, ahead of any backlog. Only for tasks whose delay could lose or prolong a
+   * hold.
+   */
   public void postUrgent(Runnable task) {
     mailbox.executeUrgent(task);
   }
@@ -481,7 +484,7 @@ public final class Session implements Supervisor.Client {
 
   /**
    * Starts a {@link #call} that sends one request, and converts its reply with {@code view}. It
-   * needs no timer, so it is answered even after the client has closed.
+   * needs no timer, so unlike other calls it may still be started after the client has closed.
    */
   public <A, T> CompletableFuture<T> callOnce(
       Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {

@@ -271,7 +271,7 @@ public final class SessionLease {
     if (found.isPresent() && record.wrote(found.get())) {
       onCreated(found.get().revision());
     } else if (found.isPresent() || record.isShared()) {
-      // The other holder of a busy lock may have released it already.
+      // On plain NATS the key is a lock, whose other holder may have released it already.
       failCreation(
           new AlreadyExistsException("key '" + record.key() + "' was created by another client"));
     } else {

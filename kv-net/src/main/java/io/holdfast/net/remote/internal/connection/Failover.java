@@ -26,19 +26,23 @@ import org.jspecify.annotations.Nullable;
  * of these reasons:
  *
  * <ul>
- *   <li>{@code CLOSED}: the connection has ended, or this class has reset it ({@link #disconnect}).
+ *   <li>{@code CLOSED}: the connection has ended, or this class has {@linkplain #disconnect reset}
+ *       it: after a failed probe, after silence for the whole request timeout, after an {@link
+ *       Error}, or because its address is outdated or its replies are denied.
  *   <li>{@code SILENT}: a call has waited for the limit, and a {@link Probe} has no answer. A large
  *       write or other input extends that wait.
  *   <li>{@code UNREADY}: a call has waited for the limit, and the server says that it accepts no
  *       writes; or it announces a shutdown.
  *   <li>{@code LATE}: a lease renewal has waited for the limit. The client moves only if another
- *       server answers the renewal first.
+ *       server answers a copy, and the original is still unanswered a moment later.
  *   <li>{@code LEADER}: the server is a follower, and the options ask for the leader.
  * </ul>
  *
- * <p>The <em>limit</em> comes from {@link FailoverTiming}, and is 1.5 s by default. While the
- * servers are slow, {@link Slowness} adds some <em>patience</em> to it, and postpones the move to
- * the leader. Except for {@code CLOSED}, the connection stays in use until a better one is open.
+ * <p>The <em>limit</em> comes from {@link FailoverTiming}, and is 1.5 s by default. With that
+ * limit, a call or a watch that gets no answer causes a probe after 0.5 s, and a search after 1.5
+ * s. A call also causes a reset when it times out after 5 s. While the servers are slow, {@link
+ * Slowness} adds some <em>patience</em> to it, and postpones the move to the leader. Except for
+ * {@code CLOSED}, the connection stays in use until a better one is open.
  *
  * <p>Thread-safe: all state changes in the mailbox, and all time comes from the scheduler.
  */
@@ -52,7 +56,10 @@ final class Failover<C extends ServerConnection>
   /** With the limits on calls and probes, this keeps a request within the duplicate window. */
   private static final Duration MAX_RETIREMENT = Duration.ofSeconds(10);
 
-  /** Up to twice this long at a slow follower, which may be the only slow node. */
+  /**
+   * Slowness postpones the move to the leader by at most this time plus a jitter of the same size,
+   * because the follower in use may be the only slow node.
+   */
   private static final Duration SLOW_FOLLOWER_STAY = Duration.ofSeconds(30);
 
   private static final int MAX_RETIRED = 4;
@@ -93,7 +100,10 @@ final class Failover<C extends ServerConnection>
   /** When the patience with a slow server ends, as of the last overdue call. */
   private long patientUntilNanos;
 
-  /** The progress of the current connection when a probe was last postponed, or -1. */
+  /**
+   * {@link ServerConnection#progress} when patience last postponed a probe, or -1. While it is
+   * unchanged, nothing has arrived, and {@link #close} treats the connection as silent.
+   */
   private long progressAtPostponedProbe = -1;
 
   /** When the connection was lost, or the latest attempt began. */
@@ -338,6 +348,7 @@ final class Failover<C extends ServerConnection>
         && servers.isOutdated(connection.endpoint())
         && left.add(connection.endpoint().url().host())) {
       disconnect(connection, "its name now leads to another address");
+      // The disconnect has cleared the set, as for a new fault, but this is still the same one.
       hostsLeftAfterLookup.addAll(left);
     }
   }
@@ -370,19 +381,19 @@ final class Failover<C extends ServerConnection>
 
   /** Asks for the leader after a random delay, and then moves there if the options say so. */
   private void checkLeaderSoon() {
-    if (!leaderCheckDue && (options.followsLeader() || !servers.isAtOwnStore())) {
-      leaderCheckDue = true;
-      long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
-      Duration pause = slowness.loginPause();
-      // Clients that were all slow to log in must not all move at once either.
-      long spread = context.random().nextLong(pause.toNanos() + 1);
-      // The jitter spreads the end of the stay as well.
-      long latest =
-          now()
-              + SLOW_FOLLOWER_STAY.toNanos()
-              + jitter * SLOW_FOLLOWER_STAY.dividedBy(LEADER_SWITCH_JITTER);
-      context.after(pause.plusNanos(jitter + spread), () -> checkLeader(latest));
+    // The probe also tells the store's ID, which a node that had yet to join could not.
+    boolean wanted = options.followsLeader() || !servers.isAtOwnStore();
+    if (leaderCheckDue || !wanted) {
+      return;
     }
+    leaderCheckDue = true;
+    long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
+    Duration pause = slowness.loginPause();
+    // Clients that were all slow to log in must not all move at once either.
+    long spread = context.random().nextLong(pause.toNanos() + 1);
+    long stayJitter = jitter * SLOW_FOLLOWER_STAY.dividedBy(LEADER_SWITCH_JITTER);
+    long latestNanos = now() + SLOW_FOLLOWER_STAY.toNanos() + stayJitter;
+    context.after(pause.plusNanos(jitter + spread), () -> checkLeader(latestNanos));
   }
 
   /** Waits while the servers are slow, but at most until {@code latestNanos}. */

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * predecessor, and the server refuses the rest once one has failed. Only the oldest unfinished
  * write retries. After a failure or a reconnect, all unfinished writes are sent again as a new
  * chain.
+ *
+ * <p>Both kinds run the same loop: {@link #advance} sends, {@link #onAttemptComplete} completes the
+ * call or schedules a retry, and {@link #onWake} advances again when the backoff or the attempt has
+ * timed out.
  */
 final class PendingCall implements Overdue.Renewal {
   /** How long a write can take that an overloaded server has accepted. */
@@ -45,7 +49,7 @@ final class PendingCall implements Overdue.Renewal {
   private static final long SAME_BATCH_NANOS = Duration.ofMillis(50).toNanos();
 
   private enum Phase {
-    /** The last attempt may still be answered. */
+    /** The last attempt may still be answered. Also the phase just before the first attempt. */
     SENT,
     /**
      * Ordered only: the reply is overdue, but may come with that of an unfinished earlier write.
@@ -82,7 +86,7 @@ final class PendingCall implements Overdue.Renewal {
   private int attempts;
 
   /** The number of attempts that may have taken effect. */
-  private int undecided;
+  private int possiblyApplied;
 
   /** Ordered only: the attempt in the current chain. The failure of another one causes no retry. */
   private int chainedAttempt;
@@ -192,14 +196,14 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Sends the first attempt on the calling thread to save a thread switch. Call once, first. */
   void start() {
-    WriteOrder queue = order;
-    if (queue == null) {
+    WriteOrder writes = order;
+    if (writes == null) {
       advance();
     } else {
-      queue.execute(() -> queue.add(this));
-      // Queued, because a write can also finish while the order is sending.
+      writes.execute(() -> writes.add(this));
+      // Through the mailbox, because a write can also finish while the order is sending.
       var unused =
-          outcome.whenComplete((reply, failure) -> queue.execute(() -> queue.remove(this)));
+          outcome.whenComplete((reply, failure) -> writes.execute(() -> writes.remove(this)));
     }
   }
 
@@ -256,14 +260,14 @@ final class PendingCall implements Overdue.Renewal {
                 return CompletableFuture.completedFuture(false);
               }
               attempts++;
-              undecided++;
-              return other.apply(nextMessage()).thenApply(PendingCall::isDecision);
+              possiblyApplied++;
+              return other.apply(nextMessage()).thenApply(PendingCall::isFinalReply);
             },
             mailbox);
   }
 
   /** Returns whether a reply settles the request, so that it needs no retry. */
-  private static boolean isDecision(Transport.Incoming answer) {
+  private static boolean isFinalReply(Transport.Incoming answer) {
     Reply reply = Reply.of(answer, 1);
     return !reply.isNoResponders()
         && reply
@@ -278,14 +282,29 @@ final class PendingCall implements Overdue.Renewal {
     if (outcome.isDone()) {
       return;
     }
-    if (order != null && !order.isOldest(this)) {
+    if (order == null) {
+      sendIfConnected();
+    } else {
+      advanceInOrder(order);
+    }
+  }
+
+  private void advanceInOrder(WriteOrder writes) {
+    if (!writes.isOldest(this)) {
       // Only the oldest write retries; becameOldest or the next chain resumes this one.
       phase = phase.needsAttempt() ? Phase.AWAITING_TURN : Phase.OVERDUE_BEHIND_EARLIER;
       wakeIn(nanosLeft());
-    } else if (order != null && phase.needsAttempt()) {
+    } else if (phase.needsAttempt()) {
       // This sends the write through sendAfter, and all later ones behind it.
-      order.startChain();
-    } else if (transport.connected()) {
+      writes.startChain();
+    } else {
+      // Only the reply is overdue. The chain stands, and this copy is sent outside it.
+      sendIfConnected();
+    }
+  }
+
+  private void sendIfConnected() {
+    if (transport.connected()) {
       send(nextMessage());
     } else {
       scheduleRetry();
@@ -302,7 +321,7 @@ final class PendingCall implements Overdue.Renewal {
       failNow(giveUpError("no answer within " + DurationText.display(timeout)));
     } else if (superseded && attempts > 0 && isRefusedForOverload()) {
       failNow(giveUpError("refused, and not sent again after a later write to its key"));
-    } else if (order != null && isTooLateToQueue(clock.nanos())) {
+    } else if (order != null && isTooLateForBusyServer(clock.nanos())) {
       failNow(giveUpError("refused"));
     } else if (order != null
         && order.hasSeveral()
@@ -320,7 +339,7 @@ final class PendingCall implements Overdue.Renewal {
     long sent = clock.nanos();
     sentNanos = sent;
     int attempt = ++attempts;
-    undecided++;
+    possiblyApplied++;
     boolean alwaysAnswered = call.effect() == Call.Effect.ALWAYS_ANSWERED || isExtensionRead();
     wakeIn(alwaysAnswered ? nanosLeft() : Math.min(nanosLeft(), attemptTimeoutNanos));
     transport
@@ -364,7 +383,7 @@ final class PendingCall implements Overdue.Renewal {
       return;
     }
     if (failure instanceof Transport.NotSentException) {
-      undecided--;
+      possiblyApplied--;
     }
     if (canRetry()) {
       retry(attempt);
@@ -374,7 +393,7 @@ final class PendingCall implements Overdue.Renewal {
   private void onReply(int attempt, long tookNanos, Transport.Incoming answer) {
     Reply reply;
     try {
-      reply = Reply.of(answer, undecided);
+      reply = Reply.of(answer, possiblyApplied);
     } catch (MalformedJsonException e) {
       failNow(malformedReply(e));
       return;
@@ -402,11 +421,11 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Schedules a retry of an attempt that the server rejected without effect. */
   private void onRefused(int attempt, WireError error) {
-    undecided--;
+    possiblyApplied--;
     lastError = error;
     noSpace = WireErrors.isDiskFull(error);
     retry(attempt);
-    if (isTooLateToQueue(dueNanos)) {
+    if (isTooLateForBusyServer(dueNanos)) {
       failNow(giveUpError("refused"));
     }
   }
@@ -422,7 +441,7 @@ final class PendingCall implements Overdue.Renewal {
   }
 
   private boolean isRefusedForOverload() {
-    return undecided == 0 && lastError != null && WireErrors.isOverload(lastError);
+    return possiblyApplied == 0 && lastError != null && WireErrors.isOverload(lastError);
   }
 
   /**
@@ -430,7 +449,7 @@ final class PendingCall implements Overdue.Renewal {
    * left at {@code thenNanos}. If the server accepted it then, it could time out with an unknown
    * outcome.
    */
-  private boolean isTooLateToQueue(long thenNanos) {
+  private boolean isTooLateForBusyServer(long thenNanos) {
     long needed = Math.min(timeoutNanos() / 2, BUSY_WRITE_NANOS);
     return isRefusedForOverload()
         && call.lane() != Call.Lane.RESERVED
@@ -475,7 +494,7 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Returns whether a full disk has refused this write, which has had no effect. */
   boolean lacksSpace() {
-    return noSpace && undecided == 0;
+    return noSpace && possiblyApplied == 0;
   }
 
   /**
@@ -536,7 +555,7 @@ final class PendingCall implements Overdue.Renewal {
 
   /** Returns whether another attempt cannot apply the request twice. */
   private boolean canRetry() {
-    return call.effect() != Call.Effect.ONCE || undecided == 0;
+    return call.effect() != Call.Effect.ONCE || possiblyApplied == 0;
   }
 
   private long timeoutNanos() {
@@ -569,7 +588,7 @@ final class PendingCall implements Overdue.Renewal {
   private HoldfastException giveUpError(String reason) {
     String detail = call.describe() + " at " + transport.url() + ": " + reason;
     WireError error = lastError;
-    if (call.effect() != Call.Effect.READ && undecided > 0) {
+    if (call.effect() != Call.Effect.READ && possiblyApplied > 0) {
       // The server's text is not quoted, because it says that nothing was written.
       boolean diskFull = error != null && WireErrors.reportsLackOfSpace(error);
       return new IndeterminateException(

@@ -2,7 +2,9 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class AttemptLimits<C extends ServerConnection> {
 
   private long silentNanos;
 
+  /** The URLs of the nodes at which a login has completed since then. */
+  private final Set<String> reachedSinceSilence = new HashSet<>();
+
   /** {@code rounds} is the search's list of running rounds, which this class only reads. */
   AttemptLimits(ConnectRound.Context<C> context, List<ConnectRound<C>> rounds) {
     this.context = context;
@@ -35,8 +40,17 @@ final class AttemptLimits<C extends ServerConnection> {
     inUse = endpoint;
   }
 
+  /** Records a completed login, whether or not the connection is used. */
+  void loggedIn(Endpoint endpoint) {
+    if (context.servers().isNode(endpoint.url())
+        && reachedSinceSilence.size() < context.servers().nodes()) {
+      reachedSinceSilence.add(endpoint.url().toString());
+    }
+  }
+
   /** Records that the server in use has stopped responding. */
   void markSilent() {
+    reachedSinceSilence.clear();
     silentNode = nodeInUse();
     silentNanos = context.scheduler().clock().nanos();
   }
@@ -70,9 +84,16 @@ final class AttemptLimits<C extends ServerConnection> {
     return acceptedByNodes(limit).anyMatch(each -> each.endpoint().key().equals(endpoint.key()));
   }
 
-  boolean wasJustSilent(Endpoint endpoint, Duration limit) {
-    return endpoint.key().equals(silentNode)
-        && context.scheduler().clock().nanos() - silentNanos < 2 * limit.toNanos();
+  /** Returns whether the node was just silent, and the client has reached a majority without it. */
+  boolean isAvoidedAsSilent(Endpoint endpoint, Duration limit) {
+    if (!endpoint.key().equals(silentNode)
+        || context.scheduler().clock().nanos() - silentNanos >= 2 * limit.toNanos()) {
+      return false;
+    }
+    var others = new HashSet<>(reachedSinceSilence);
+    acceptedByNodes(limit).forEach(each -> others.add(each.endpoint().url().toString()));
+    others.remove(endpoint.url().toString());
+    return others.size() > context.servers().nodes() / 2;
   }
 
   boolean isNodeInUse(Endpoint endpoint) {

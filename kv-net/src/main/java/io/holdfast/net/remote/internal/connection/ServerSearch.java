@@ -104,6 +104,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Limits the connections that clients make while the whole cluster is unready or slow. */
   private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);
 
+  /** A faster login may only mean distance, and a short lease cannot wait at an isolated node. */
+  private static final Duration PAUSING_LOGIN = FailoverTiming.probeAfter(FailoverTiming.DEFAULT);
+
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
@@ -280,20 +283,27 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (search == null) {
       return false;
     }
-    return search.reason.repeats()
-        ? search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit)
-        : search.reason.isThrottled() && context.slowness().isSlow();
+    if (search.reason.repeats()) {
+      return search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit);
+    }
+    // A larger cluster works on while both this node and the next have failed.
+    return search.reason.isThrottled()
+        && context.slowness().isSlow()
+        && context.servers().nodes() <= 3;
   }
 
   /** A working majority includes another node than one that is unready, or was just silent. */
   @Override
   public boolean isRedundant(Endpoint endpoint) {
-    if (search == null || !search.reason.isThrottled() || !context.servers().isAtOwnStore()) {
+    if (search == null
+        || !search.reason.isThrottled()
+        || !context.servers().isAtOwnStore()
+        || search.change.isPending()) {
       return false;
     }
-    return attempts.wasJustSilent(endpoint, limit)
+    return attempts.isAvoidedAsSilent(endpoint, limit)
         || (search.reason == Reason.UNREADY && attempts.isNodeInUse(endpoint))
-        || attempts.hasAccepted(endpoint, limit);
+        || (context.slowness().isSlow() && attempts.hasAccepted(endpoint, limit));
   }
 
   @Override
@@ -303,6 +313,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   @Override
   public void connected(ConnectRound<C> round, C connection, Health health) {
+    attempts.loggedIn(connection.endpoint());
     Reason why = search == null ? null : search.reason;
     Overdue.Renewal late = search == null ? null : search.renewal;
     if (!context.servers().isTrusted(connection.endpoint(), health)) {
@@ -368,7 +379,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
     boolean slow = outage && context.slowness().loggedIn(login, nats);
     // After a hang, the lease has no time left to wait at a server that may be isolated.
-    pausesLogins = why == Reason.CLOSED;
+    pausesLogins = why == Reason.CLOSED && login.compareTo(PAUSING_LOGIN) > 0;
     if (health.ready() || why == Reason.FIRST || (slow && pausesLogins)) {
       context.servers().succeeded(connection.endpoint());
       stop();

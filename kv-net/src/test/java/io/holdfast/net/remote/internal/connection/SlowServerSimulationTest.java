@@ -303,14 +303,17 @@ class SlowServerSimulationTest {
 
   @Test
   void shouldTryOnlyTheThirdNodeDuringTheElectionThatFollowsAHang() {
-    servers.set("n1", State.HUNG);
-    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    String hung = client.current().host;
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+    servers.set(hung, State.HUNG);
     var unused = client.requester.send(WRITE);
 
     scheduler.advance(ofMillis(3500));
 
-    String third = client.current().host.equals("n2") ? "n3" : "n2";
-    assertEquals(List.of(third), attempts().stream().skip(1).distinct().toList());
+    assertFalse(attempts().contains(hung));
+    assertEquals(1, attempts().stream().filter(client.current().host::equals).count());
+    assertEquals(2, attempts().stream().distinct().count());
   }
 
   @Test
@@ -345,5 +348,46 @@ class SlowServerSimulationTest {
     scheduler.advance(ofSeconds(1));
 
     assertEquals(slow, client.failover.slowness().isSlow());
+  }
+
+  @Test
+  void shouldReturnToTheSilentNodeAtOnceIfTheThirdIsUnreachable() {
+    servers.advertised = List.of("n1:4222", "n2:4222", "x3:4222");
+    servers.advertise();
+    scheduler.advance(ofSeconds(1));
+    servers.set("n2", State.ISOLATED);
+    servers.forgetConnections();
+    var outcome = client.requester.send(WRITE).toCompletableFuture();
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(2500)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldLeaveAnIsolatedNodeAtOnceAfterALoginOfLessThanHalfASecond() {
+    servers.loginTime = ofMillis(300);
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.DOWN));
+    servers.set("n1", State.ISOLATED);
+    client.current().abort();
+    assertTrue(scheduler.runUntil(() -> !client.current().isClosed(), ofSeconds(2)));
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
+    var outcome = client.requester.send(WRITE.renewing(ofSeconds(2))).toCompletableFuture();
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(1100)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldNotWaitForAHungNodeOfFiveWhileTheServersAreSlow() {
+    servers.advertised = List.of("n1:4222", "n2:4222", "n3:4222", "n4:4222", "n5:4222");
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    becomeSlow();
+    List.of("n1", "n2", "n3", "n4", "n5").forEach(host -> servers.set(host, State.HUNG));
+    servers.set(client.current().host, State.STUCK);
+    var unused = client.requester.send(RENEWAL);
+
+    scheduler.advance(ofMillis(2800));
+
+    assertTrue(attempts().size() > 2, attempts()::toString);
   }
 }

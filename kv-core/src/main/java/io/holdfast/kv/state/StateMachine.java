@@ -134,7 +134,7 @@ public final class StateMachine implements AppliedState {
     return outcomes;
   }
 
-  /** Returns null unless every one of the commands would be refused. */
+  /** Returns null unless every one of the commands would be refused without changing any state. */
   @Override
   public @Nullable List<Outcome> refusals(LeaseTime lease, List<Command> commands) {
     var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()), delays);

@@ -220,7 +220,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return lease.ref();
   }
 
-  /** Returns the safety margin: the time that a holder has to stop after its maximum hold time. */
+  /** Returns the safety margin: by how much the lease ends earlier here than in the store. */
   public Duration margin() {
     return lease.margin();
   }
@@ -404,9 +404,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     } else if (earlierEnd instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
       if (work.isRunning()) {
-        // The loss has cancelled asynchronous work, which may run on despite end(). The lock stays
-        // in
-        // the store for it, which kv-junit must not report as a leak.
+        // The loss has cancelled asynchronous work, which may run on despite end().
+        // The lock stays in the store for it, which kv-junit must not report as a leak.
         ExpiringHolds.add(lost.reason() instanceof LossReason.Closed ? owner().key() : attemptId);
       } else if (lost.reason() instanceof LossReason.TimeUp) {
         mailbox.execute(() -> releaseAfterTimeUp(lost.reason()));

@@ -22,7 +22,8 @@ import io.holdfast.locks.internal.session.TicketWatch;
  * queue, a <em>ticket</em>. The attempt takes these steps:
  *
  * <ol>
- *   <li>{@link #tryImmediate} takes the lock if it is free and nobody waits.
+ *   <li>{@link #tryImmediate} takes the lock if it is free and nobody waits. An attempt that may
+ *       queue skips this step if the lock was recently busy.
  *   <li>Otherwise, {@link #queueIfHeld} or {@link #queueUnconditionally} writes a ticket.
  *   <li>{@link #waitFor} watches the preceding ticket, or the lock. If an older waiter of this
  *       client watches already, the attempt is <em>parked</em> until {@link #activate}.

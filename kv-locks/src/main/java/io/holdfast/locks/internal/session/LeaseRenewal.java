@@ -300,7 +300,10 @@ final class LeaseRenewal {
     }
   }
 
-  /** Returns whether the store rejected the value itself. */
+  /**
+   * Returns whether the failure is final, and says nothing about the lease, as for a rejected
+   * value.
+   */
   private static boolean isRefusal(Throwable error) {
     return !Session.isRetryable(error)
         && !(error instanceof WrongRevisionException)

@@ -65,8 +65,8 @@ import org.slf4j.event.Level;
  * </pre>
  *
  * <p>Most methods may be called only once the lease {@linkplain #whenReady is ready}. Confined to
- * the session's mailbox, except for {@link #validity}, {@link #holdState}, {@link #status} and
- * {@link #expiresAfterError}.
+ * the session's mailbox, except for {@link #validity}, {@link #holdState}, {@link #status}, {@link
+ * #expiresAfterError} and the getters of its fixed values, such as {@link #ref}.
  */
 public final class SessionLease {
   private static final Log log = Log.of(SessionLease.class);

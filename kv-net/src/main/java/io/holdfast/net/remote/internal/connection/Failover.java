@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code CLOSED}: the connection has ended, or this class has {@linkplain #disconnect reset}
- *       it: after a failed probe, after silence for the whole request timeout, after an {@link
- *       Error}, or because its address is outdated or its replies are denied.
+ *       it: after a failed probe, after a call has timed out while the server is silent, after an
+ *       {@link Error}, or because its address is outdated or its replies are denied.
  *   <li>{@code SILENT}: a call has waited for the limit, and a {@link Probe} has no answer. A large
  *       write or other input extends that wait.
  *   <li>{@code UNREADY}: a call has waited for the limit, and the server says that it accepts no
@@ -39,10 +39,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The <em>limit</em> comes from {@link FailoverTiming}, and is 1.5 s by default. With that
- * limit, a call or a watch that gets no answer causes a probe after 0.5 s, and a search after 1.5
- * s. A call also causes a reset when it times out after 5 s. While the servers are slow, {@link
- * Slowness} adds some <em>patience</em> to it, and postpones the move to the leader. Except for
- * {@code CLOSED}, the connection stays in use until a better one is open.
+ * limit, a call that gets no answer causes a probe after 0.5 s, and a search after 1.5 s. If the
+ * server is still silent when the call times out after 5 s, the connection is reset. A watch that
+ * misses its heartbeats causes a probe too. While the servers are slow, {@link Slowness} adds some
+ * <em>patience</em> to the limit, and postpones the move to the leader. Except for {@code CLOSED},
+ * the connection stays in use until a better one is open.
  *
  * <p>Thread-safe: all state changes in the mailbox, and all time comes from the scheduler.
  */

@@ -86,14 +86,17 @@ final class AttemptLimits<C extends ServerConnection> {
 
   /** Returns whether the node was just silent, and the client has reached a majority without it. */
   boolean isAvoidedAsSilent(Endpoint endpoint, Duration limit) {
-    if (!endpoint.key().equals(silentNode)
-        || context.scheduler().clock().nanos() - silentNanos >= 2 * limit.toNanos()) {
-      return false;
-    }
-    var others = new HashSet<>(reachedSinceSilence);
-    acceptedByNodes(limit).forEach(each -> others.add(each.endpoint().url().toString()));
-    others.remove(endpoint.url().toString());
-    return others.size() > context.servers().nodes() / 2;
+    String url = endpoint.url().toString();
+    long others = reachedSinceSilence.stream().filter(each -> !each.equals(url)).count();
+    return endpoint.key().equals(silentNode)
+        && wasSilentWithin(limit.multipliedBy(2))
+        && others > context.servers().nodes() / 2;
+  }
+
+  /** Returns whether a node stopped responding that recently, so that an election is likely. */
+  boolean wasSilentWithin(Duration time) {
+    return !silentNode.isEmpty()
+        && context.scheduler().clock().nanos() - silentNanos < time.toNanos();
   }
 
   boolean isNodeInUse(Endpoint endpoint) {

@@ -287,9 +287,16 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit);
     }
     // A larger cluster works on while both this node and the next have failed.
-    return search.reason.isThrottled()
-        && context.slowness().isSlow()
-        && context.servers().nodes() <= 3;
+    if (!search.reason.isThrottled() || !hasTimeToSpare() || context.servers().nodes() > 3) {
+      return false;
+    }
+    return attempts.wasSilentWithin(limit)
+        || (search.reason == Reason.LATE && context.slowness().isSlow());
+  }
+
+  /** A shorter limit comes from a short lease or timeout, which needs every attempt. */
+  private boolean hasTimeToSpare() {
+    return limit.compareTo(FailoverTiming.DEFAULT) >= 0;
   }
 
   /** A working majority includes another node than one that is unready, or was just silent. */
@@ -297,6 +304,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   public boolean isRedundant(Endpoint endpoint) {
     if (search == null
         || !search.reason.isThrottled()
+        || !hasTimeToSpare()
         || !context.servers().isAtOwnStore()
         || search.change.isPending()) {
       return false;

@@ -120,7 +120,9 @@ final class Slowness {
     Duration waited = overdue.waited();
     Duration atLeast = Duration.ZERO;
     Late login = known.login;
-    if (login != null) {
+    boolean shortLimit = limit.compareTo(FailoverTiming.DEFAULT) < 0;
+    // A short lease cannot wait because of a login that may only mean distance.
+    if (login != null && (!shortLimit || login.took.toNanos() > LATE_NANOS)) {
       // The new server is not to blame for the wait so far, and may answer as slowly as it logs in.
       waited = min(waited, since(login));
       atLeast =

@@ -390,4 +390,24 @@ class SlowServerSimulationTest {
 
     assertTrue(attempts().size() > 2, attempts()::toString);
   }
+
+  @ParameterizedTest
+  @CsvSource({"10, 2000", "3, 500"})
+  void shouldReturnToTheSilentNodeInTimeIfTheThirdNeverGreets(int leaseSeconds, int millis) {
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    servers.forgetConnections();
+    List.of("n1", "n2", "n3").stream()
+        .filter(host -> !host.equals(client.current().host))
+        .forEach(host -> servers.set(host, State.ISOLATED));
+    var renewal = WRITE.renewing(ofSeconds(leaseSeconds));
+    var outcome = client.requester.send(renewal).toCompletableFuture();
+    Link silent = client.current();
+    assertTrue(scheduler.runUntil(() -> !client.current().equals(silent), ofSeconds(2)));
+    List.of("n1", "n2", "n3").stream()
+        .filter(host -> !host.equals(silent.host) && !host.equals(client.current().host))
+        .forEach(host -> servers.set(host, State.HUNG));
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(millis)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
 }

@@ -25,6 +25,7 @@ final class AttemptLimits<C extends ServerConnection> {
   private String silentNode = "";
 
   private long silentNanos;
+  private boolean slowBeforeSilence;
 
   /** The URLs of the nodes at which a login has completed since then. */
   private final Set<String> reachedSinceSilence = new HashSet<>();
@@ -52,6 +53,7 @@ final class AttemptLimits<C extends ServerConnection> {
   void markSilent() {
     reachedSinceSilence.clear();
     silentNode = nodeInUse();
+    slowBeforeSilence = context.slowness().isSlow();
     silentNanos = context.scheduler().clock().nanos();
   }
 
@@ -97,6 +99,11 @@ final class AttemptLimits<C extends ServerConnection> {
   boolean wasSilentWithin(Duration time) {
     return !silentNode.isEmpty()
         && context.scheduler().clock().nanos() - silentNanos < time.toNanos();
+  }
+
+  /** If so, the login and the write that must follow are slow too, and leave no time to wait. */
+  boolean wasSlowAndSilentWithin(Duration time) {
+    return slowBeforeSilence && wasSilentWithin(time);
   }
 
   boolean isNodeInUse(Endpoint endpoint) {

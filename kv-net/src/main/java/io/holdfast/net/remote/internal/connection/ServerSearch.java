@@ -121,6 +121,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
+  private boolean atNats;
 
   /** Whether a slow login to the current server leaves only searches for an outage. */
   private boolean pausesLogins;
@@ -280,23 +281,23 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** A stalled proxy accepts too, so an outage allows the wait only in its first round. */
   @Override
   public boolean waitsForGreeting() {
-    if (search == null) {
+    if (search == null || !hasTimeToSpare() || attempts.wasSlowAndSilentWithin(limit)) {
       return false;
     }
     if (search.reason.repeats()) {
       return search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit);
     }
     // A larger cluster works on while both this node and the next have failed.
-    if (!search.reason.isThrottled() || !hasTimeToSpare() || context.servers().nodes() > 3) {
+    if (!search.reason.isThrottled() || context.servers().nodes() > 3) {
       return false;
     }
     return attempts.wasSilentWithin(limit)
         || (search.reason == Reason.LATE && context.slowness().isSlow());
   }
 
-  /** A shorter limit comes from a short lease or timeout, which needs every attempt. */
+  /** A short lease or timeout needs every attempt. On NATS, the limit does not show the lease. */
   private boolean hasTimeToSpare() {
-    return limit.compareTo(FailoverTiming.DEFAULT) >= 0;
+    return !atNats && limit.compareTo(FailoverTiming.DEFAULT) >= 0;
   }
 
   /** A working majority includes another node than one that is unready, or was just silent. */
@@ -383,9 +384,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     round.take(connection);
     lastUseNanos = now();
     attempts.use(connection.endpoint());
-    boolean nats = health.store().equals(StoreId.NATS);
-    boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !nats);
-    boolean slow = outage && context.slowness().loggedIn(login, nats);
+    atNats = health.store().equals(StoreId.NATS);
+    boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !atNats);
+    boolean slow = outage && context.slowness().loggedIn(login, atNats);
     // After a hang, the lease has no time left to wait at a server that may be isolated.
     pausesLogins = why == Reason.CLOSED && login.compareTo(PAUSING_LOGIN) > 0;
     if (health.ready() || why == Reason.FIRST || (slow && pausesLogins)) {

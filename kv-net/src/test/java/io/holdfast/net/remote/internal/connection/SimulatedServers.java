@@ -64,6 +64,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** Whether a hung server still sends its greeting. */
   boolean greetsWhileHung;
 
+  /** Whether the servers identify themselves as NATS. */
+  boolean nats;
+
   ServerIdentity identity = ServerIdentity.UNKNOWN;
 
   int writes;
@@ -215,7 +218,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
               new Health(
                   state() != State.ISOLATED,
                   leader.isEmpty() || leader.equals(host) ? "" : leader + ":4222",
-                  new StoreId(clusters.getOrDefault(host, "ours"), "")));
+                  nats ? StoreId.NATS : new StoreId(clusters.getOrDefault(host, "ours"), "")));
     }
 
     @Override

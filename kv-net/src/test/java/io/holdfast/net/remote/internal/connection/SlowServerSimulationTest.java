@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long one client stays with a server that has been slow, in virtual time. */
 @Tag("G33")
@@ -408,6 +409,25 @@ class SlowServerSimulationTest {
         .forEach(host -> servers.set(host, State.HUNG));
 
     assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(millis)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotWaitForGreetingsOnNatsOrAfterASlowServerGoesSilent(boolean nats) {
+    servers.nats = nats;
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    if (!nats) {
+      becomeSlow();
+    }
+    servers.forgetConnections();
+    List.of("n1", "n2", "n3").stream()
+        .filter(host -> !host.equals(client.current().host))
+        .forEach(host -> servers.set(host, State.HUNG));
+    var outcome = client.requester.send(WRITE).toCompletableFuture();
+    assertTrue(scheduler.runUntil(() -> !attempts().isEmpty(), ofSeconds(3)));
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(700)));
     assertFalse(outcome.isCompletedExceptionally());
   }
 }

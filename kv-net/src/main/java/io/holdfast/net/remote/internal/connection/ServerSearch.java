@@ -121,6 +121,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
+  private Duration lastLogin = Duration.ZERO;
   private boolean atNats;
 
   /** Whether a slow login to the current server leaves only searches for an outage. */
@@ -285,7 +286,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return false;
     }
     if (search.reason.repeats()) {
-      return search.roundsStarted == 1 && attempts.hasMajorityAccepted(limit);
+      // Silence has used up one limit already, and a distant client needs the rest to log in.
+      return (search.firstReason == Reason.CLOSED || lastLogin.compareTo(Slowness.SLOW_LOGIN) <= 0)
+          && search.roundsStarted == 1
+          && attempts.hasMajorityAccepted(limit);
     }
     // A larger cluster works on while both this node and the next have failed.
     if (!search.reason.isThrottled() || context.servers().nodes() > 3) {
@@ -381,6 +385,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   private void use(ConnectRound<C> round, C connection, Health health, Reason why) {
     Duration login = round.age(connection);
+    lastLogin = login;
     round.take(connection);
     lastUseNanos = now();
     attempts.use(connection.endpoint());

@@ -22,7 +22,7 @@ final class Slowness {
       FailoverTiming.probeAfter(FailoverTiming.DEFAULT).toNanos();
 
   /** A longer login overlaps the attempt at the next node, which doubles a fleet's logins. */
-  private static final Duration SLOW_LOGIN = FailoverTiming.interval(FailoverTiming.DEFAULT);
+  static final Duration SLOW_LOGIN = FailoverTiming.interval(FailoverTiming.DEFAULT);
 
   /** Spans two renewals of a default lease, which may be an idle client's only requests. */
   private static final Duration MEMORY = Duration.ofSeconds(10);

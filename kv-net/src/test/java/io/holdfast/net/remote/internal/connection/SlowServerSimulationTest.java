@@ -413,11 +413,13 @@ class SlowServerSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotWaitForGreetingsOnNatsOrAfterASlowServerGoesSilent(boolean nats) {
-    servers.nats = nats;
+  @ValueSource(strings = {"nats", "slow", "distant"})
+  void shouldNotWaitForGreetingsAfterSilenceWithoutTimeToSpare(String setUp) {
+    servers.nats = setUp.equals("nats");
+    servers.loginTime = ofMillis(setUp.equals("distant") ? 300 : 0);
     client = connect(RemoteOptions.to("n1", "n2", "n3"));
-    if (!nats) {
+    servers.loginTime = Duration.ZERO;
+    if (setUp.equals("slow")) {
       becomeSlow();
     }
     servers.forgetConnections();

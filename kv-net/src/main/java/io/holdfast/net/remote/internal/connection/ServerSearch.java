@@ -104,9 +104,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Limits the connections that clients make while the whole cluster is unready or slow. */
   private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);
 
-  /** A faster login may only mean distance, and a short lease cannot wait at an isolated node. */
-  private static final Duration PAUSING_LOGIN = FailoverTiming.probeAfter(FailoverTiming.DEFAULT);
-
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
@@ -121,7 +118,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
-  private Duration lastLogin = Duration.ZERO;
   private boolean atNats;
 
   /** Whether a slow login to the current server leaves only searches for an outage. */
@@ -286,8 +282,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return false;
     }
     if (search.reason.repeats()) {
-      // Silence has used up one limit already, and a distant client needs the rest to log in.
-      return (search.firstReason == Reason.CLOSED || lastLogin.compareTo(Slowness.SLOW_LOGIN) <= 0)
+      // Detecting silence has used up the time that a lease can spare.
+      return search.firstReason == Reason.CLOSED
           && search.roundsStarted == 1
           && attempts.hasMajorityAccepted(limit);
     }
@@ -385,7 +381,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   private void use(ConnectRound<C> round, C connection, Health health, Reason why) {
     Duration login = round.age(connection);
-    lastLogin = login;
     round.take(connection);
     lastUseNanos = now();
     attempts.use(connection.endpoint());
@@ -393,7 +388,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !atNats);
     boolean slow = outage && context.slowness().loggedIn(login, atNats);
     // After a hang, the lease has no time left to wait at a server that may be isolated.
-    pausesLogins = why == Reason.CLOSED && login.compareTo(PAUSING_LOGIN) > 0;
+    pausesLogins = why == Reason.CLOSED;
     if (health.ready() || why == Reason.FIRST || (slow && pausesLogins)) {
       context.servers().succeeded(connection.endpoint());
       stop();

@@ -21,9 +21,6 @@ final class Slowness {
   private static final long LATE_NANOS =
       FailoverTiming.probeAfter(FailoverTiming.DEFAULT).toNanos();
 
-  /** A longer login overlaps the attempt at the next node, which doubles a fleet's logins. */
-  static final Duration SLOW_LOGIN = FailoverTiming.interval(FailoverTiming.DEFAULT);
-
   /** Spans two renewals of a default lease, which may be an idle client's only requests. */
   private static final Duration MEMORY = Duration.ofSeconds(10);
 
@@ -76,7 +73,7 @@ final class Slowness {
    * {@link #loginPause}, because the client does not know there how long its leases can wait.
    */
   boolean loggedIn(Duration took, boolean nats) {
-    if (took.compareTo(SLOW_LOGIN) <= 0) {
+    if (took.toNanos() <= LATE_NANOS) {
       return false;
     }
     var login = new Late(clock.nanos(), took);
@@ -120,9 +117,7 @@ final class Slowness {
     Duration waited = overdue.waited();
     Duration atLeast = Duration.ZERO;
     Late login = known.login;
-    boolean shortLimit = limit.compareTo(FailoverTiming.DEFAULT) < 0;
-    // A short lease cannot wait because of a login that may only mean distance.
-    if (login != null && (!shortLimit || login.took.toNanos() > LATE_NANOS)) {
+    if (login != null) {
       // The new server is not to blame for the wait so far, and may answer as slowly as it logs in.
       waited = min(waited, since(login));
       atLeast =

@@ -279,12 +279,13 @@ class SlowServerSimulationTest {
   }
 
   @Test
-  void shouldWaitForAMajorityThatIsTooBusyToGreetAfterAHang() {
+  void shouldWaitForAMajorityThatIsTooBusyToGreetAfterAClosedConnection() {
     client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    scheduler.advance(ofSeconds(2));
     List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HUNG));
-    var unused = client.requester.send(WRITE);
+    client.current().abort();
 
-    scheduler.advance(ofMillis(2900));
+    scheduler.advance(ofMillis(1400));
 
     assertEquals(2, attempts().size());
     assertFalse(attempts().contains(client.current().host));
@@ -341,8 +342,8 @@ class SlowServerSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"150, false", "300, true"})
-  void shouldTakeALoginThatOutlastsTheIntervalForSlow(int loginMillis, boolean slow) {
+  @CsvSource({"300, false", "600, true"})
+  void shouldTakeALoginOfOverHalfASecondForSlow(int loginMillis, boolean slow) {
     servers.loginTime = ofMillis(loginMillis);
     servers.set("n1", State.DOWN);
 
@@ -413,8 +414,8 @@ class SlowServerSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nats", "slow", "distant"})
-  void shouldNotWaitForGreetingsAfterSilenceWithoutTimeToSpare(String setUp) {
+  @ValueSource(strings = {"prompt", "nats", "slow", "distant"})
+  void shouldNotWaitForGreetingsAfterSilence(String setUp) {
     servers.nats = setUp.equals("nats");
     servers.loginTime = ofMillis(setUp.equals("distant") ? 300 : 0);
     client = connect(RemoteOptions.to("n1", "n2", "n3"));

@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long one client stays with a server that has been slow, in virtual time. */
 @Tag("G33")
@@ -413,16 +413,38 @@ class SlowServerSimulationTest {
     assertFalse(outcome.isCompletedExceptionally());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"prompt", "nats", "slow", "distant"})
-  void shouldNotWaitForGreetingsAfterSilence(String setUp) {
-    servers.nats = setUp.equals("nats");
-    servers.loginTime = ofMillis(setUp.equals("distant") ? 300 : 0);
+  @Test
+  void shouldNotWaitForGreetingsOnNats() {
+    servers.nats = true;
     client = connect(RemoteOptions.to("n1", "n2", "n3"));
-    servers.loginTime = Duration.ZERO;
-    if (setUp.equals("slow")) {
-      becomeSlow();
-    }
+    scheduler.advance(ofSeconds(2));
+    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HUNG));
+    client.current().abort();
+
+    scheduler.advance(ofMillis(700));
+
+    assertEquals(3, attempts().size());
+  }
+
+  @Test
+  void shouldReturnToASlowAndSilentNodeWithoutWaitingForTheThird() {
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
+    becomeSlow();
+    servers.forgetConnections();
+    Link silent = client.current();
+    var others = Stream.of("n1", "n2", "n3").filter(host -> !host.equals(silent.host)).toList();
+    servers.set(others.get(0), State.ISOLATED);
+    servers.set(others.get(1), State.HUNG);
+    var outcome = client.requester.send(WRITE).toCompletableFuture();
+    assertTrue(scheduler.runUntil(() -> !attempts().isEmpty(), ofSeconds(3)));
+
+    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(700)));
+    assertFalse(outcome.isCompletedExceptionally());
+  }
+
+  @Test
+  void shouldNotWaitForGreetingsAfterSilence() {
+    client = connect(RemoteOptions.to("n1", "n2", "n3"));
     servers.forgetConnections();
     List.of("n1", "n2", "n3").stream()
         .filter(host -> !host.equals(client.current().host))

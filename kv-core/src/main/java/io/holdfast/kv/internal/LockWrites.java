@@ -68,13 +68,11 @@ public final class LockWrites {
   }
 
   /**
-   * Returns whether a caller that waits for a lock, a latch or a barrier may depend on a watch with
-   * this filter.
+   * Returns whether a caller that holds a lock, or waits for a lock, a latch or a barrier, may
+   * depend on a watch with this filter.
    */
   public static boolean isAwaited(String filter) {
-    return (isProtocolKey(filter) && !filter.startsWith(EVICTION))
-        || filter.startsWith("latch.")
-        || filter.startsWith("barrier.");
+    return isProtocolKey(filter) || filter.startsWith("latch.") || filter.startsWith("barrier.");
   }
 
   private static boolean releases(Operation operation) {

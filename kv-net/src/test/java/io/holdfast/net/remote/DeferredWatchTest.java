@@ -100,6 +100,22 @@ class DeferredWatchTest {
   }
 
   @Test
+  void shouldResumeAWatchForEvictionsBeforeThatOfASetting() throws Exception {
+    var notices = new RecordedWatch();
+    var unused = store.bucket("B").watch(WatchOptions.matching("evicted.lease=2Ea.*"), notices);
+    assertEquals("synced 0", notices.next());
+    Eventually.until(Duration.ofSeconds(20), "two consumers", () -> count("CONSUMER.CREATE") == 2);
+
+    listeners.forEach(Transport.Listener::reconnected);
+
+    Eventually.until(Duration.ofSeconds(20), "two more", () -> count("CONSUMER.CREATE") >= 4);
+    local.put("setting", "1");
+    local.put("evicted.lease=2Ea.b", "2");
+    assertEquals("PUT evicted.lease=2Ea.b@2=2", notices.next());
+    assertEquals(List.of(), setting.rest());
+  }
+
+  @Test
   void shouldResumeAlthoughTheServersStaySlow() throws Exception {
     Eventually.until(Duration.ofSeconds(20), "new consumers", () -> count("CONSUMER.CREATE") == 2);
     local.put("setting", "1");

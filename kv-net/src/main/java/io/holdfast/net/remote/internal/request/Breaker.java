@@ -36,7 +36,10 @@ final class Breaker {
     var wanted = options.breaker();
     var config =
         CircuitBreakerConfig.custom()
-            .slidingWindow(wanted.window(), wanted.window(), SlidingWindowType.COUNT_BASED)
+            // Resilience4j 2.3 lacks the method that sets these three together.
+            .slidingWindowType(SlidingWindowType.COUNT_BASED)
+            .slidingWindowSize(wanted.window())
+            .minimumNumberOfCalls(wanted.window())
             .failureRateThreshold(wanted.failurePercent())
             .waitDurationInOpenState(wanted.openFor())
             .permittedNumberOfCallsInHalfOpenState(Math.min(PROBES, wanted.window()))

@@ -32,7 +32,7 @@ export async function config(route, load) {
       Revision: each => [each.revision, each.staged && [' ', badge('', 'staged')]],
       State: each => each.current ? badge('good', 'current') : [
         each.rejected.length > 0 && [badge('bad', 'rejects a value'), ' '],
-        each.failedBeans.length > 0 && [badge('bad', 'failed to refresh'), ' ', h('code', {}, each.failedBeans.join(', ')), ' '],
+        each.failedBeans?.length > 0 && [badge('bad', 'failed to refresh'), ' ', h('code', {}, each.failedBeans.join(', ')), ' '],
         each.behind && badge('warn', STATES[each.state]),
       ],
       'Rejected values': each => each.rejected.map(({revision, reason}) =>

@@ -33,11 +33,20 @@ import org.slf4j.event.Level;
 final class WarmUp {
   private static final Log log = Log.of(WarmUp.class);
 
-  /** Spreads the work, because the node may be catching up or voting. */
+  /** Compiled code takes about 15 MiB, which a tiny container may lack. */
+  private static final long MIN_HEAP_BYTES = 128L << 20;
+
+  /** Lets a cluster that has just started elect its leader first. */
+  private static final Duration DELAY = Duration.ofSeconds(2);
+
+  /** Spreads the work, because the node may be catching up. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** The launcher's settings compile a method after 48 calls. */
   private static final int LOGINS = 64;
+
+  /** So few that no limit on open files causes a warning. */
+  private static final int MAX_CONNECTIONS = 4;
 
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final String BUCKET = "warm-up";
@@ -80,6 +89,9 @@ final class WarmUp {
   private WarmUp() {}
 
   static void start() {
+    if (Runtime.getRuntime().maxMemory() < MIN_HEAP_BYTES) {
+      return;
+    }
     try {
       DaemonThreads.create("holdfast-warm-up", WarmUp::runAndLog).start();
     } catch (OutOfMemoryError noThread) {
@@ -90,6 +102,8 @@ final class WarmUp {
   /** A node serves without a warm-up, so a lack of threads or sockets must not stop it. */
   private static void runAndLog() {
     try {
+      Thread.sleep(DELAY.toMillis());
+      log.debug("Warming up with {} logins to a temporary server, each reset afterwards", LOGINS);
       run(PAUSE);
       log.debug("Completed the warm-up");
     } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
@@ -104,10 +118,11 @@ final class WarmUp {
         ServerOptions.builder()
             .port(0)
             .ioThreads(1)
-            .maxConnections(LOGINS)
+            .maxConnections(MAX_CONNECTIONS)
             .access(AccessRules.ofToken(token, Permissions.ALL))
             .build();
-    try (var scheduler = ThreadScheduler.create("holdfast-warm-up");
+    // No pool, because the node may be close to a limit on threads.
+    try (var scheduler = ThreadScheduler.on("holdfast-warm-up", Runnable::run);
         var store = InMemoryStore.open(scheduler);
         var server =
             NatsServer.start(

@@ -36,6 +36,11 @@ final class WarmUp {
   /** Compiled code takes about 15 MiB, which a tiny container may lack. */
   private static final long MIN_HEAP_BYTES = 128L << 20;
 
+  /**
+   * The node has yet to start some of its threads, and a JVM without a spare one ignores SIGTERM.
+   */
+  private static final int MIN_SPARE_THREADS = 64;
+
   /** Lets a cluster that has just started elect its leader first. */
   private static final Duration DELAY = Duration.ofSeconds(2);
 
@@ -89,7 +94,8 @@ final class WarmUp {
   private WarmUp() {}
 
   static void start() {
-    if (Runtime.getRuntime().maxMemory() < MIN_HEAP_BYTES) {
+    if (Runtime.getRuntime().maxMemory() < MIN_HEAP_BYTES
+        || ThreadLimit.remaining() < MIN_SPARE_THREADS) {
       return;
     }
     try {

@@ -77,7 +77,6 @@ final class ConnectRound<C extends ServerConnection> {
 
   private final Context<C> context;
   private final Owner<C> owner;
-  private final SpareConnections<C> spares;
   private final Duration interval;
   private final Set<ServerUrl> resolving = new HashSet<>();
   private final List<Endpoint> waiting = new ArrayList<>();
@@ -85,9 +84,6 @@ final class ConnectRound<C extends ServerConnection> {
 
   /** The attempts in progress, with their start times. */
   private final Map<C, Long> attempts = new LinkedHashMap<>();
-
-  /** The attempts that reuse a spare connection, until it has answered. */
-  private final Set<C> reused = new HashSet<>();
 
   /** The attempt that the next one waits for. */
   private @Nullable C newest;
@@ -98,8 +94,7 @@ final class ConnectRound<C extends ServerConnection> {
   private boolean cancelled;
 
   /** Creates a round whose attempts start {@code interval} apart. */
-  ConnectRound(Context<C> context, Owner<C> owner, SpareConnections<C> spares, Duration interval) {
-    this.spares = spares;
+  ConnectRound(Context<C> context, Owner<C> owner, Duration interval) {
     this.context = context;
     this.owner = owner;
     this.interval = interval;
@@ -192,19 +187,7 @@ final class ConnectRound<C extends ServerConnection> {
       owner.exhausted(this);
       return;
     }
-    C spare = spares.take(next);
-    C connection = spare == null ? context.factory().create(next) : spare;
-    if (spare != null) {
-      reused.add(spare);
-      context.after(
-          interval.multipliedBy(2),
-          () -> {
-            if (reused.contains(spare)) {
-              spares.dropAll();
-              reject(spare);
-            }
-          });
-    }
+    C connection = context.factory().create(next);
     newest = connection;
     attempts.put(connection, context.scheduler().clock().nanos());
     afterUnproven = context.servers().isUnproven(next);
@@ -214,7 +197,8 @@ final class ConnectRound<C extends ServerConnection> {
     awaitTurn(connection, brief ? interval.dividedBy(UNPROVEN_DIVISOR) : interval, 1);
     var timeout =
         context.after(context.timeout(), () -> failed(connection, new TimeoutException()));
-    (spare == null ? connection.open(owner.events(connection)) : spare.probe())
+    connection
+        .open(owner.events(connection))
         .whenComplete(
             (health, failure) -> {
               timeout.cancel();
@@ -261,12 +245,12 @@ final class ConnectRound<C extends ServerConnection> {
             return;
           }
           boolean loggingIn =
-              hasResponded(connection)
+              connection.progress() > 0
                   || (owner.waitsForGreeting() && isAcceptedByNode(connection));
           if (loggingIn && intervals < INTERVALS_AFTER_GREETING) {
             awaitTurn(connection, interval, intervals + 1);
           } else {
-            if (!hasResponded(connection)) {
+            if (connection.progress() == 0) {
               context.servers().failed(connection.endpoint());
             }
             newest = null;
@@ -275,15 +259,10 @@ final class ConnectRound<C extends ServerConnection> {
         });
   }
 
-  private boolean hasResponded(C connection) {
-    return connection.progress() > 0 && !reused.contains(connection);
-  }
-
   private void opened(C connection, @Nullable Health health, @Nullable Throwable failure) {
     if (failure != null) {
       failed(connection, failure);
     } else if (health != null && attempts.containsKey(connection)) {
-      reused.remove(connection);
       owner.connected(this, connection, health);
     }
   }
@@ -321,11 +300,6 @@ final class ConnectRound<C extends ServerConnection> {
     if (attempts.containsKey(connection)) {
       context.servers().failed(connection.endpoint());
       connection.abort();
-      if (reused.remove(connection)) {
-        // The server may accept a new connection.
-        seen.remove(connection.endpoint().key());
-        add(connection.endpoint());
-      }
       take(connection);
     }
   }

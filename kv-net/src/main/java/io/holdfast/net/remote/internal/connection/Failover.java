@@ -258,7 +258,7 @@ final class Failover<C extends ServerConnection>
             connection.abort();
             probe = null;
           }
-          search.close();
+          search.stop();
           retired.forEach(ServerConnection::abort);
           done.complete(null);
         });

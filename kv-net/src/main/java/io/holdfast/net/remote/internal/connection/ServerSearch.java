@@ -110,7 +110,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private final FirstConnectionRetry firstRetry;
   private final List<ConnectRound<C>> rounds = new ArrayList<>();
   private final AttemptLimits<C> attempts;
-  private final SpareConnections<C> spares;
 
   private @Nullable Search search;
   private Duration limit = FailoverTiming.DEFAULT;
@@ -129,7 +128,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.options = options;
     this.client = client;
     this.attempts = new AttemptLimits<>(context, rounds);
-    this.spares = new SpareConnections<>(context, this::spareIsReady);
     this.retries = newRetries();
     this.optionalRetries = newOptionalRetries();
     this.optionalNotBeforeNanos = now();
@@ -145,12 +143,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   private Backoff newOptionalRetries() {
     return new Backoff(FailoverTiming.probeAfter(limit), MAX_OPTIONAL_PAUSE, context.random());
-  }
-
-  /** Lets the next search start at once, and at that node. It needs no login. */
-  private void spareIsReady(Endpoint endpoint) {
-    context.servers().succeeded(endpoint);
-    optionalNotBeforeNanos = now();
   }
 
   private long now() {
@@ -177,9 +169,6 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Search begun = begin(why);
     if (begun == null) {
       return;
-    }
-    if (why.isOutage()) {
-      spares.dropAll(); // The fault may have cut those too.
     }
     if (why == Reason.SILENT) {
       attempts.markSilent();
@@ -257,20 +246,13 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     rounds.clear();
   }
 
-  /** Stops the search, and aborts every connection that is not in use. */
-  void close() {
-    stop();
-    spares.dropAll();
-  }
-
   /** Drops a connection that has closed before it was used. */
   void closed(C connection) {
-    spares.drop(connection);
     List.copyOf(rounds).forEach(round -> round.reject(connection));
   }
 
   private void startRound(Search owner, List<ServerUrl> urls) {
-    var round = new ConnectRound<>(context, this, spares, FailoverTiming.interval(limit));
+    var round = new ConnectRound<>(context, this, FailoverTiming.interval(limit));
     rounds.add(round);
     firstRetry.roundStarted(now());
     owner.newest = round;
@@ -347,26 +329,11 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       log.debug("Ignoring {}, which belongs to another cluster", connection.endpoint().url());
       round.reject(connection);
     } else if (why == null || !accepts(round, health)) {
-      reject(round, connection, health);
+      round.reject(connection);
     } else if (late != null) {
       tryRenewal(round, connection, health, late);
     } else {
       use(round, connection, health, why);
-    }
-  }
-
-  /** Keeps the connection to an unready node of the client's store, for the next search to ask. */
-  private void reject(ConnectRound<C> round, C connection, Health health) {
-    KnownServers servers = context.servers();
-    if (hasTimeToSpare()
-        && !health.ready()
-        && !servers.isOtherStore(health)
-        && servers.isNode(connection.endpoint().url())) {
-      servers.failed(connection.endpoint());
-      round.take(connection);
-      spares.keep(connection);
-    } else {
-      round.reject(connection);
     }
   }
 

@@ -413,58 +413,6 @@ class SlowServerSimulationTest {
     assertFalse(outcome.isCompletedExceptionally());
   }
 
-  /** Lets a write wait at an unready node until the client has asked the other two. */
-  private CompletableFuture<?> writeDuringAnElection() {
-    client = connect(RemoteOptions.to("n1", "n2", "n3"));
-    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
-    var outcome = client.requester.send(WRITE).toCompletableFuture();
-    assertTrue(scheduler.runUntil(() -> attempts().size() == 2, ofSeconds(2)));
-    scheduler.advance(ofMillis(100));
-    return outcome;
-  }
-
-  @Test
-  void shouldLogInOnceAtEachNodeDuringAnElection() {
-    var outcome = writeDuringAnElection();
-    scheduler.advance(ofMillis(700));
-    attempts().forEach(host -> servers.set(host, State.HEALTHY));
-
-    assertTrue(scheduler.runUntil(outcome::isDone, ofSeconds(2)));
-    assertFalse(outcome.isCompletedExceptionally());
-    assertEquals(2, attempts().size());
-  }
-
-  @Test
-  void shouldCloseSpareConnectionsSoonAfterAnElection() {
-    var unused = writeDuringAnElection();
-    assertEquals(3, servers.openLinks().count());
-    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
-
-    scheduler.advance(ofSeconds(10));
-
-    assertEquals(1, servers.openLinks().count());
-  }
-
-  @Test
-  void shouldCloseSpareConnectionsWithTheClient() {
-    var unused = writeDuringAnElection();
-
-    assertTrue(scheduler.runUntil(client.failover.close()::isDone, ofMillis(100)));
-
-    assertTrue(servers.openLinks().allMatch(client.current()::equals));
-  }
-
-  @Test
-  void shouldNotReuseSpareConnectionsAfterAnOutage() {
-    var outcome = writeDuringAnElection();
-    servers.forgetConnections();
-    List.of("n1", "n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
-    client.current().abort();
-
-    assertTrue(scheduler.runUntil(outcome::isDone, ofMillis(200)));
-    assertFalse(outcome.isCompletedExceptionally());
-  }
-
   @Test
   void shouldNotWaitForGreetingsOnNats() {
     servers.nats = true;

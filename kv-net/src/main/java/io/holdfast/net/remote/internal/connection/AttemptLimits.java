@@ -17,9 +17,14 @@ final class AttemptLimits<C extends ServerConnection> {
   /** Two slow logins mean overload rather than a failed server, so no further round starts. */
   private static final int MAX_LOGINS = 2;
 
+  /** An election ends within this many limits of the outage that has caused it. */
+  private static final int ELECTION_LIMITS = 4;
+
   private final ConnectRound.Context<C> context;
   private final List<ConnectRound<C>> rounds;
   private @Nullable Endpoint inUse;
+  private long inUseNanos;
+  private boolean inUseAfterOutage;
 
   /** The key of the node that last stopped responding, or empty. */
   private String silentNode = "";
@@ -37,8 +42,10 @@ final class AttemptLimits<C extends ServerConnection> {
   }
 
   /** Records the endpoint of the client's new connection. */
-  void use(Endpoint endpoint) {
+  void use(Endpoint endpoint, boolean afterOutage) {
     inUse = endpoint;
+    inUseNanos = context.scheduler().clock().nanos();
+    inUseAfterOutage = afterOutage;
   }
 
   /** Records a completed login, whether or not the connection is used. */
@@ -106,7 +113,18 @@ final class AttemptLimits<C extends ServerConnection> {
     return slowBeforeSilence && wasSilentWithin(time);
   }
 
-  boolean isNodeInUse(Endpoint endpoint) {
+  /**
+   * Returns whether the node is in use, and is slow or has just taken over from a failed one.
+   * Otherwise it may be an isolated leader, and shorter searches would use up their short pauses
+   * before its successor is elected.
+   */
+  boolean isAvoidedAsInUse(Endpoint endpoint, Duration limit) {
+    long age = context.scheduler().clock().nanos() - inUseNanos;
+    boolean tookOver = inUseAfterOutage && age < limit.toNanos() * ELECTION_LIMITS;
+    return isNodeInUse(endpoint) && (tookOver || context.slowness().isSlow());
+  }
+
+  private boolean isNodeInUse(Endpoint endpoint) {
     return endpoint.key().equals(nodeInUse());
   }
 

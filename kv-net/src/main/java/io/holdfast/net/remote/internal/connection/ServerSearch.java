@@ -311,7 +311,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
       return false;
     }
     return attempts.isAvoidedAsSilent(endpoint, limit)
-        || (search.reason == Reason.UNREADY && attempts.isNodeInUse(endpoint))
+        || (search.reason == Reason.UNREADY && attempts.isAvoidedAsInUse(endpoint, limit))
         || (context.slowness().isSlow() && attempts.hasAccepted(endpoint, limit));
   }
 
@@ -383,7 +383,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     Duration login = round.age(connection);
     round.take(connection);
     lastUseNanos = now();
-    attempts.use(connection.endpoint());
+    attempts.use(connection.endpoint(), why.repeats());
     atNats = health.store().equals(StoreId.NATS);
     boolean outage = why == Reason.CLOSED || (why == Reason.SILENT && !atNats);
     boolean slow = outage && context.slowness().loggedIn(login, atNats);

@@ -318,6 +318,26 @@ class SlowServerSimulationTest {
     assertEquals(2, attempts().stream().distinct().count());
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, false, false", "7, false, true", "7, true, false"})
+  void shouldLeaveOutAnUnreadyNodeInUseOnlyAfterAnOutageOrWhileSlow(
+      int secondsSinceOutage, boolean slow, boolean tried) {
+    servers.set("n1", State.DOWN);
+    scheduler.advance(ofSeconds(secondsSinceOutage + 1));
+    if (slow) {
+      becomeSlow();
+    }
+    List.of("n2", "n3").forEach(host -> servers.set(host, State.ISOLATED));
+    int before = attempts().size();
+    var unused = client.requester.send(WRITE);
+
+    scheduler.advance(ofSeconds(3));
+
+    List<String> search = attempts().subList(before, attempts().size());
+    assertFalse(search.isEmpty());
+    assertEquals(tried, search.contains(client.current().host), search::toString);
+  }
+
   @Test
   void shouldReturnToTheSilentNodeIfTheOthersStayUnready() {
     servers.forgetConnections();

@@ -4,13 +4,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the limit that Linux control groups, of version 1 or 2, set on this process's threads. */
+/** Reads Linux's limits on threads: those of control groups, of version 1 or 2, and of ulimit. */
 final class ThreadLimit {
   private ThreadLimit() {}
 
   /** Returns how many more threads may start, or {@link Long#MAX_VALUE} if no limit is known. */
   static long remaining() {
-    return remaining(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"));
+    return Math.min(
+        remaining(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup")),
+        remainingForUser(Path.of("/proc/self/limits"), Path.of("/proc/loadavg")));
+  }
+
+  /** Counts the threads of all users, because a container cannot see all of its own user's. */
+  static long remainingForUser(Path limits, Path load) {
+    try {
+      String limit = Files.readString(limits).split("Max processes +", 2)[1].split(" ", 2)[0];
+      String threads = Files.readString(load).split("/", 2)[1].split(" ", 2)[0];
+      return Long.parseLong(limit) - Long.parseLong(threads);
+    } catch (IOException | RuntimeException unlimitedOrUnknown) {
+      return Long.MAX_VALUE;
+    }
   }
 
   static long remaining(Path memberships, Path mounts) {

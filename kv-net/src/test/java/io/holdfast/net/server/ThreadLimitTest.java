@@ -33,8 +33,20 @@ class ThreadLimitTest {
     assertEquals(remaining, ThreadLimit.remaining(memberships, directory.resolve("mounts")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"135, 5", "100, -30", "unlimited, 9223372036854775807"})
+  void shouldApplyTheSoftLimitOfItsUser(String soft, long remaining) throws IOException {
+    String table = "Max cpu time   7   7   seconds\nMax processes   %s   9000   processes\n";
+    Path limits = Files.writeString(directory.resolve("limits"), table.formatted(soft));
+    Path load = Files.writeString(directory.resolve("loadavg"), "2.88 1.38 0.53 1/130 6172\n");
+
+    assertEquals(remaining, ThreadLimit.remainingForUser(limits, load));
+  }
+
   @Test
-  void shouldKnowNoLimitWithoutControlGroups() {
+  void shouldKnowNoLimitWithoutItsFiles() {
+    assertEquals(
+        Long.MAX_VALUE, ThreadLimit.remainingForUser(directory.resolve("missing"), directory));
     assertEquals(Long.MAX_VALUE, ThreadLimit.remaining(directory.resolve("missing"), directory));
   }
 }

@@ -17,7 +17,7 @@ final class AttemptLimits<C extends ServerConnection> {
   /** Two slow logins mean overload rather than a failed server, so no further round starts. */
   private static final int MAX_LOGINS = 2;
 
-  /** An election ends within this many limits of the outage that has caused it. */
+  /** An election usually ends within this many limits of the outage that has caused it. */
   private static final int ELECTION_LIMITS = 4;
 
   private final ConnectRound.Context<C> context;
@@ -114,9 +114,9 @@ final class AttemptLimits<C extends ServerConnection> {
   }
 
   /**
-   * Returns whether the node is in use, and is slow or has just taken over from a failed one.
-   * Otherwise it may be an isolated leader, and shorter searches would use up their short pauses
-   * before its successor is elected.
+   * Returns whether the node is in use, and either has just replaced a failed one or the servers
+   * are slow. Otherwise it may be an isolated leader, and shorter searches would use up their short
+   * pauses before its successor is elected.
    */
   boolean isAvoidedAsInUse(Endpoint endpoint, Duration limit) {
     long age = context.scheduler().clock().nanos() - inUseNanos;

@@ -17,7 +17,6 @@ import io.holdfast.cli.support.SizeConverter;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.cluster.JoinRequiredException;
@@ -236,9 +235,6 @@ public final class ServerCommand implements Callable<Integer> {
             .addShutdownHook(
                 new Thread(() -> stop(requireNonNull(running.get())), "holdfast-shutdown"));
         HeapMonitor.start(halt, Duration.ZERO, () -> {});
-        if (node.cluster().isPresent()) {
-          NatsServer.warmUp();
-        }
       }
       // Warn only after a successful start, so that a failed start prints just its error.
       warn(config);

@@ -43,7 +43,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Serves a store over the NATS protocol. Supports the JetStream API for key/value buckets, and
@@ -67,7 +66,6 @@ public final class NatsServer implements AutoCloseable {
   private final ReloadableTls tls;
   private final JetStream jetStream;
   private final ServerListener events;
-  private final Level level;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private NatsServer(
@@ -80,8 +78,7 @@ public final class NatsServer implements AutoCloseable {
       Gate gate,
       ReloadableTls tls,
       JetStream jetStream,
-      ServerListener events,
-      Level level) {
+      ServerListener events) {
     this.options = options;
     this.loops = loops;
     this.accepted = accepted;
@@ -92,7 +89,6 @@ public final class NatsServer implements AutoCloseable {
     this.tls = tls;
     this.jetStream = jetStream;
     this.events = events;
-    this.level = level;
   }
 
   /**
@@ -143,17 +139,6 @@ public final class NatsServer implements AutoCloseable {
       IntSupplier clusterSize,
       @Nullable ClusterLink link,
       List<RequestService> extensions) {
-    return start(options, store, clusterSize, link, extensions, Level.INFO);
-  }
-
-  /** {@code level} is that of the messages about the start and the stop. */
-  static NatsServer start(
-      ServerOptions options,
-      LocalStore store,
-      IntSupplier clusterSize,
-      @Nullable ClusterLink link,
-      List<RequestService> extensions,
-      Level level) {
     ListenAddress listen = listenAddress(options);
     var tls = new ReloadableTls(options.tls());
     boolean epoll = Epoll.isAvailable();
@@ -201,7 +186,7 @@ public final class NatsServer implements AutoCloseable {
       throw listen.refusal(bound.cause());
     }
     var address = (InetSocketAddress) bound.channel().localAddress();
-    log.at(level, "Serving NATS clients on {}:{}", options.host(), address.getPort());
+    log.info("Serving NATS clients on {}:{}", options.host(), address.getPort());
     ServerTls encryption = tls.current();
     if (encryption != null) {
       log.info("TLS for clients uses {}", encryption.implementation());
@@ -220,14 +205,7 @@ public final class NatsServer implements AutoCloseable {
         gate,
         tls,
         jetStream,
-        events,
-        level);
-  }
-
-  /** Prepares this JVM for the clients of a failed node, in the background. Returns at once. */
-  @Internal
-  public static void warmUp() {
-    WarmUp.start();
+        events);
   }
 
   /**
@@ -353,7 +331,7 @@ public final class NatsServer implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    log.at(level, "Stopped accepting connections; disconnecting {} clients", clients.count());
+    log.info("Stopped accepting connections; disconnecting {} clients", clients.count());
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     if (orderly) {
       jetStream.handOver();

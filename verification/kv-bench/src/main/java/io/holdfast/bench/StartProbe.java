@@ -38,9 +38,6 @@ record StartProbe(
   private static final int CONNECTIONS = 8;
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A node of a Holdfast cluster is idle only after its own warm-up. */
-  private static final Duration NODE_WARM_UP = Duration.ofSeconds(12);
-
   RoundResult measure(ServerKind kind, int nodes) throws Exception {
     byte[] value = Loads.value(valueBytes);
     Path data = place.folder(kind.name());
@@ -48,8 +45,7 @@ record StartProbe(
     BenchTarget first = kind.start(place, data, nodes);
     try {
       double start = untilDone(first, client -> client.put(KeyFill.lastKey(keys), value), started);
-      boolean warmsUp = nodes > 1 && kind.name().equals("holdfast");
-      Thread.sleep((warmsUp ? idle.plus(NODE_WARM_UP) : idle).toMillis());
+      Thread.sleep(idle.toMillis());
       var figures = new EnumMap<Metric, Double>(Map.of(Metric.START, start, Metric.ERRORS, 0.0));
       figures.put(Metric.IDLE_MEMORY, memory(first));
       Thread.sleep(settle.toMillis());

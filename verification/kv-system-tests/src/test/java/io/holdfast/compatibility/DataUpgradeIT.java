@@ -79,6 +79,11 @@ class DataUpgradeIT {
         written = describe(release, client);
         client.abandon();
       }
+      if (release.isThirdReleaseOrLater()) {
+        // A node first writes this file a second after its start.
+        Path position = positionFile(servers.data(0));
+        Eventually.until(Client.TIMEOUT, "the log position file", () -> Files.exists(position));
+      }
       try (var store = connect(servers)) {
         store
             .createBucket(BucketConfig.of("expiring"))
@@ -208,11 +213,15 @@ class DataUpgradeIT {
 
   /** A node also starts without this file, so check that damage to it is noticed. */
   private static void assertPositionFileIsRead(Path data) throws Exception {
-    Path file = data.resolve("log").resolve("position");
+    Path file = positionFile(data);
     byte[] written = Files.readAllBytes(file);
     Files.write(file, Arrays.copyOf(written, written.length - 1));
     assertEquals(7, CommandResult.of("doctor", data.toString()).exitCode());
     Files.write(file, written);
+  }
+
+  private static Path positionFile(Path data) {
+    return data.resolve("log").resolve("position");
   }
 
   private void write(Build release, Client client, Servers servers, String name) throws Exception {

@@ -1,4 +1,4 @@
-# In the unpacked distribution: docker build -f deploy/docker/Dockerfile -t holdfast:0.12.0 .
+# In the unpacked distribution: docker build -f deploy/docker/Dockerfile -t holdfast:0.13.0 .
 FROM eclipse-temurin:17-jre-noble
 
 WORKDIR /opt/holdfast

@@ -35,7 +35,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: backup
-              image: holdfast:0.12.0
+              image: holdfast:0.13.0
               workingDir: /var/lib/holdfast
               command:
                 - bash

@@ -77,7 +77,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: holdfast}
       containers:
         - name: holdfast
-          image: holdfast:0.12.0
+          image: holdfast:0.13.0
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -11,4 +11,4 @@ labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/part-of: holdfast
 images:
-  - {name: holdfast, newName: holdfast, newTag: 0.12.0}
+  - {name: holdfast, newName: holdfast, newTag: 0.13.0}

@@ -127,8 +127,8 @@ def exercise(instances, nodes, url, database, pool):
     def await_health(among):
         until("health", lambda: all(each.health("holdfast") == "UP" for each in among))
 
-    def change_discount(value, among):
-        holdfast("config", "set", "order-settings", f"orders.discount={value}")
+    def change_discount(value, among, *others):
+        holdfast("config", "set", "order-settings", f"orders.discount={value}", *others)
         until("the new discount", lambda: all(each.call("/discount") == value for each in among))
 
     def ticks():
@@ -154,7 +154,7 @@ def exercise(instances, nodes, url, database, pool):
     until("start-up", lambda: all([each.started() for each in instances]))
     await_health(instances)
     receipts = list(pool.map(Process.add_item, instances * 10))
-    change_discount(5, instances)
+    change_discount(5, instances, "limits.max=20")
     until("scheduled work", lambda: ticks() and terms(leader()))
     relay(range(60), 6)
     database.sql("INSERT INTO tenant VALUES ('t6')")
@@ -184,13 +184,13 @@ def exercise(instances, nodes, url, database, pool):
 
     holdfast("config", "set", "order-settings", "limits.max=500")
     until("the rejections", lambda: holdfast("config", "status", "order-settings").count("'limits.max' must be") == 3)
-    assert [each.call("/limit") for each in instances] == [10] * 3, "an invalid setting reached a bean"
+    assert [each.call("/limit") for each in instances] == [20] * 3, "an invalid setting reached a bean"
     if holder not in nodes:
         holder.child.terminate()
         holder.child.wait(TIMEOUT_SECONDS)
         holder.launch()
         until("a restart with the invalid setting", lambda: len(holder.started()) == 2)
-        assert holder.call("/limit") == 10 and holder.call("/discount") == 5
+        assert holder.call("/limit") == 20 and holder.call("/discount") == 5
     holdfast("config", "set", "order-settings", "limits.max=50")
     until("the corrected setting", lambda: all(each.call("/limit") == 50 for each in instances))
 

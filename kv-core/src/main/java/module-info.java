@@ -26,7 +26,8 @@ module io.holdfast.kv {
       io.holdfast.raft,
       io.holdfast.schedule,
       io.holdfast.shedlock,
-      io.holdfast.spring;
+      io.holdfast.spring,
+      io.holdfast.testkit;
   exports io.holdfast.kv.internal.backup to
       io.holdfast.net,
       io.holdfast.node,

@@ -4,7 +4,7 @@ import {test} from 'node:test';
 import {holdfast, open} from './support.js';
 
 test('opens the buckets of a Spring Boot application', async () => {
-  const server = holdfast(['server', '--port=0', '--http=0']);
+  const server = holdfast(['server', '--data=holdfast-data', '--port=0', '--http=0']);
   const [, url, consoleUrl] = await server.prints(/listening on (\S+).*console on (\S+)\n/s);
   for (const bucket of ['jobs-orders', 'settings']) await holdfast(['kv', 'add', bucket], {HOLDFAST_URL: url}).exits(0);
 

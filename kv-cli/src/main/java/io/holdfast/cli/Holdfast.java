@@ -22,6 +22,7 @@ import io.holdfast.cli.server.ServerCommand;
 import io.holdfast.cli.settings.ConfigCommand;
 import io.holdfast.cli.status.StatusCommand;
 import io.holdfast.cli.support.CommandGroup;
+import io.holdfast.cli.support.CommandSeparator;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.GuardedOutput;
 import io.holdfast.cli.support.HelpCommand;
@@ -35,7 +36,6 @@ import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,7 +101,7 @@ public final class Holdfast extends CommandGroup {
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
     Startup.prepare(args);
-    UserLocale.undecodable(args).ifPresent(problem -> refuseOrWarn(args, problem));
+    UserLocale.undecodable(args).ifPresent(problem -> refuse(args, problem));
     StandardOutput output = StandardOutput.install();
     CommandLine line = commandLine(args);
     line.setExecutionStrategy(new GuardingStrategy(line.getExecutionStrategy()));
@@ -111,34 +111,13 @@ public final class Holdfast extends CommandGroup {
     System.exit(code == ExitCode.DONE ? written(output) : code);
   }
 
-  /** A garbled name would be another lock or key, but a locked command may not mind. */
-  private static void refuseOrWarn(String[] args, String problem) {
-    String[] own = args.clone();
-    for (String word : lockedCommand(args)) {
-      own[Arrays.asList(own).lastIndexOf(word)] = "";
-    }
-    Optional<String> garbled = UserLocale.undecodable(own);
-    if (garbled.isPresent()) {
-      System.err.println(
-          List.of(args).contains("--json")
-              ? Json.error(garbled.get(), ExitCode.USAGE)
-              : "holdfast: " + garbled.get());
-      System.exit(ExitCode.USAGE);
-    }
+  /** A garbled word would be another lock, key or file. */
+  private static void refuse(String[] args, String problem) {
     System.err.println(
-        "holdfast: warning: the command gets replacement characters, because " + problem);
-  }
-
-  /** Returns the words that {@code lock} or {@code elect} would run. */
-  private static List<String> lockedCommand(String[] args) {
-    try {
-      var command = commandLine(args).parseArgs(args).subcommand();
-      return command != null && List.of("lock", "elect").contains(command.commandSpec().name())
-          ? command.matchedPositionalValue(0, List.<String>of()).stream().skip(1).toList()
-          : List.of();
-    } catch (CommandLine.ParameterException invalid) {
-      return List.of();
-    }
+        List.of(args).contains("--json")
+            ? Json.error(problem, ExitCode.USAGE)
+            : "holdfast: " + problem);
+    System.exit(ExitCode.USAGE);
   }
 
   private static int written(StandardOutput output) {
@@ -217,6 +196,9 @@ public final class Holdfast extends CommandGroup {
     @Override
     public int execute(CommandLine.ParseResult parsed) {
       var command = parsed.subcommand();
+      if (command != null && List.of("lock", "elect").contains(command.commandSpec().name())) {
+        CommandSeparator.checkNothingIsLost(command);
+      }
       if (command != null
           && !command.hasSubcommand()
           && !command.isUsageHelpRequested()

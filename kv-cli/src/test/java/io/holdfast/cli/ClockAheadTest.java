@@ -50,7 +50,7 @@ class ClockAheadTest {
     }
     try (var log = new LogText();
         var node = afterAWrite(Duration.ofDays(7))) {
-      Eventually.until(LONG, "the warning", () -> log.lines("Take a new backup") == 1);
+      Eventually.until(LONG, "the warning", () -> log.lines("is ahead of the leader's clock") == 1);
       String printed = run(node, 0, "status");
       assertTrue(printed.matches("(?s).*no problems\nnote: .*--token-floor.*"), printed);
       node.backup(directory.resolve("backup"));

@@ -592,7 +592,7 @@ class StatusCommandTest {
   @Test
   void shouldShowTheRejectionsIfTheInstanceNeverSawAValidValue() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
-    bucket.put("port", "25");
+    bucket.put("port", "some");
     bucket.put("port", "many");
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);

@@ -1,11 +1,16 @@
 package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.config.ConfigView;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Timeout(120)
 class WrongStoreTest {
-  private static final String CHANGED = "is another store";
+  private static final String CHANGED = "Following a restore";
   private static final String REVERTED = "holdfast recover";
+  private static final Duration LONG = Duration.ofSeconds(40);
 
   @TempDir Path directory;
   private final List<HoldfastNode> nodes = new ArrayList<>();
@@ -61,7 +68,7 @@ class WrongStoreTest {
     InetSocketAddress address = free();
     HoldfastNode server = start("data", address);
     try (var log = new LogText();
-        var store = RemoteStore.connect(RemoteOptions.to(server.url().orElseThrow()).build())) {
+        var store = connect(server)) {
       write(store.createBucket(BucketConfig.of("B")), 5);
       store.deleteBucket("B");
       Bucket bucket = store.createBucket(BucketConfig.of("B"));
@@ -75,7 +82,9 @@ class WrongStoreTest {
 
       server.close();
       server = start("old", address);
-      write(bucket, 3);
+      awaitRefusal(bucket, REVERTED);
+      write(server.store().bucket("B"), 20);
+      awaitRefusal(bucket, REVERTED);
       assertEquals(1, log.lines(REVERTED));
       assertEquals(0, log.lines(CHANGED));
 
@@ -86,6 +95,87 @@ class WrongStoreTest {
       assertEquals(1, log.lines(REVERTED));
       assertEquals(1, log.lines(CHANGED));
     }
+  }
+
+  @Test
+  void shouldRefuseTwoStoresOnlyInANewClient() throws Exception {
+    HoldfastNode first = start("one", free());
+    InetSocketAddress standby = free();
+    String urls =
+        first.url().orElseThrow() + ",nats://" + standby.getHostString() + ":" + standby.getPort();
+    var options = RemoteOptions.to(urls).build();
+    try (var running = RemoteStore.connect(options)) {
+      start("two", standby);
+
+      var refusal =
+          assertThrows(InvalidArgumentException.class, () -> RemoteStore.connect(options));
+      assertTrue(refusal.getMessage().contains("different stores"), refusal.getMessage());
+      String backup = "backup " + directory.resolve("backup") + " --url " + urls;
+      assertTrue(CommandOutput.of(2, backup).contains("different stores"));
+      running.createBucket(BucketConfig.of("B"));
+      assertEquals(1, first.store().buckets().size());
+    }
+  }
+
+  @Test
+  void shouldRefuseAnEmptyStoreUntilItsOwnReturns() throws Exception {
+    InetSocketAddress address = free();
+    HoldfastNode server = start("data", address);
+    try (var store = connect(server)) {
+      Bucket bucket = store.createBucket(BucketConfig.of("B"));
+      server.close();
+      server = start("empty", address);
+      awaitRefusal(bucket, "restart this client");
+
+      server.close();
+      start("data", address);
+
+      write(bucket, 1);
+    }
+  }
+
+  @Test
+  void shouldRefuseAnOldCopyAfterOnlyReadingOrWatching() throws Exception {
+    InetSocketAddress address = free();
+    HoldfastNode server = start("data", address);
+    write(server.store().createBucket(BucketConfig.of("B")), 1);
+    server.close();
+    copy(directory.resolve("data"), directory.resolve("old"));
+    server = start("data", address);
+    try (var reader = connect(server);
+        var watcher = connect(server)) {
+      Bucket read = reader.bucket("B");
+      Bucket watched = watcher.bucket("B");
+      var view = ConfigView.on(watched);
+      view.ready(LONG);
+      server.store().bucket("B").put("k", "new");
+      Eventually.until(LONG, "the change", () -> view.get("k").equals(Optional.of("new")));
+      assertEquals("new", read.get("k").orElseThrow().value().utf8());
+
+      server.close();
+      start("old", address);
+
+      awaitRefusal(read, REVERTED);
+      awaitRefusal(watched, REVERTED);
+      assertEquals(Optional.of("new"), view.get("k"));
+      view.close();
+    }
+  }
+
+  private static KeyValueStore connect(HoldfastNode server) throws InterruptedException {
+    return RemoteStore.connect(
+        RemoteOptions.to(server.url().orElseThrow()).requestTimeout(Duration.ofSeconds(2)).build());
+  }
+
+  /** No read may succeed meanwhile. */
+  private static void awaitRefusal(Bucket bucket, String text) throws Exception {
+    Eventually.until(
+        LONG,
+        "an error that names " + text,
+        () ->
+            assertThrows(UnavailableException.class, () -> bucket.get("k"))
+                .getMessage()
+                .contains(text));
   }
 
   @Test
@@ -105,7 +195,7 @@ class WrongStoreTest {
 
   private static void write(Bucket bucket, int times) throws Exception {
     for (int i = 0; i < times; i++) {
-      Eventually.once(Duration.ofSeconds(40), HoldfastException.class, () -> bucket.put("k", "v"));
+      Eventually.once(LONG, HoldfastException.class, () -> bucket.put("k", "v"));
     }
   }
 

@@ -5,7 +5,6 @@ import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 
 /**
  * The differences between two revisions. Immutable. {@link #toString} shows keys but no values.
@@ -28,10 +27,8 @@ public record ConfigDiff(long from, long to, List<ConfigChange> changes) {
    * @return the keys that were added, changed or removed
    */
   public static ConfigDiff between(ConfigSnapshot before, ConfigSnapshot after) {
-    var keys = new TreeSet<>(before.keys());
-    keys.addAll(after.keys());
     var changes = new ArrayList<ConfigChange>();
-    for (String key : keys) {
+    for (String key : Snapshots.items(before).replacedIn(Snapshots.items(after))) {
       StoredValue old = Snapshots.items(before).get(key);
       StoredValue now = Snapshots.items(after).get(key);
       if (old == null || now == null || !old.value().equals(now.value())) {

@@ -83,6 +83,23 @@ public final class ConfigOptions {
   }
 
   /**
+   * Sets how long after the view was opened a read waits for the first values. It also limits how
+   * long after its binding an invalid value waits for the bucket's history. The default is 10
+   * seconds.
+   *
+   * @param timeout the maximum wait, up to one day; with zero, reads never wait
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the timeout is out of range
+   */
+  public ConfigOptions loadTimeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(Duration.ofDays(1)) > 0) {
+      throw new InvalidArgumentException(
+          "load timeout must be zero to one day, got " + DurationText.of(timeout));
+    }
+    return with(copy -> copy.loadTimeout = timeout);
+  }
+
+  /**
    * Enables metrics, tagged with the bucket name. Two views of one bucket need separate registries
    * or different common tags. Metrics are off by default.
    *
@@ -151,6 +168,11 @@ public final class ConfigOptions {
     return values.checkInterval;
   }
 
+  /** {@return how long reads wait for the first values} */
+  public Duration loadTimeout() {
+    return values.loadTimeout;
+  }
+
   /** {@return the file for the last known values, if set} */
   public Optional<Path> localCopy() {
     return Optional.ofNullable(values.localCopy);
@@ -181,6 +203,7 @@ public final class ConfigOptions {
   private static final class Values {
     List<String> filters = List.of(">");
     Duration checkInterval = Duration.ofSeconds(10);
+    Duration loadTimeout = Duration.ofSeconds(10);
     Duration closeTimeout = Duration.ofSeconds(1);
     @Nullable Path localCopy;
     @Nullable MeterRegistry meters;
@@ -190,6 +213,7 @@ public final class ConfigOptions {
       var copy = new Values();
       copy.filters = filters;
       copy.checkInterval = checkInterval;
+      copy.loadTimeout = loadTimeout;
       copy.closeTimeout = closeTimeout;
       copy.localCopy = localCopy;
       copy.meters = meters;

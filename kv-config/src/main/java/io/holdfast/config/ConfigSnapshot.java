@@ -1,15 +1,18 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.naming.KeyOrder;
+import io.holdfast.config.internal.naming.SettingNames;
+import io.holdfast.config.internal.snapshot.SharedMap;
 import io.holdfast.config.internal.snapshot.SnapshotAccess;
 import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredOrder;
 import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Operation;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -22,24 +25,32 @@ public final class ConfigSnapshot {
         new SnapshotAccess() {
           @Override
           protected ConfigSnapshot create(
-              long revision, SortedMap<String, StoredValue> items, long staged) {
-            return new ConfigSnapshot(revision, items, staged);
+              long revision, SharedMap<StoredValue> items, StoredOrder order, long staged) {
+            return new ConfigSnapshot(revision, items, order, staged);
           }
 
           @Override
-          protected SortedMap<String, StoredValue> items(ConfigSnapshot snapshot) {
+          protected StoredOrder order(ConfigSnapshot snapshot) {
+            return snapshot.order;
+          }
+
+          @Override
+          protected SharedMap<StoredValue> items(ConfigSnapshot snapshot) {
             return snapshot.items;
           }
         });
   }
 
   private final long revision;
-  private final SortedMap<String, StoredValue> items;
+  private final SharedMap<StoredValue> items;
+  private final StoredOrder order;
   private final long staged;
 
-  private ConfigSnapshot(long revision, SortedMap<String, StoredValue> items, long staged) {
+  private ConfigSnapshot(
+      long revision, SharedMap<StoredValue> items, StoredOrder order, long staged) {
     this.revision = revision;
-    this.items = Collections.unmodifiableSortedMap(items);
+    this.order = order;
+    this.items = items;
     this.staged = staged;
   }
 
@@ -59,7 +70,17 @@ public final class ConfigSnapshot {
   }
 
   /**
-   * Returns a value as text.
+   * Returns the keys in the order of the file that they were imported from; see {@link
+   * ConfigEdit#order}. Keys without a position follow, sorted.
+   *
+   * @return the keys that have a value
+   */
+  public List<String> orderedKeys() {
+    return KeyOrder.apply(List.copyOf(order.keys()), keys());
+  }
+
+  /**
+   * Returns a value as text; see {@link #bytes} for the elements of lists.
    *
    * @param key the key to look up
    * @return the value, or empty if the key has none
@@ -69,12 +90,21 @@ public final class ConfigSnapshot {
   }
 
   /**
-   * Returns a value as bytes.
+   * Returns a value as bytes. Unless it is stored under that name, {@code hosts[0]} is the key
+   * {@code hosts.0}, or else the first element of the comma-separated {@code hosts}.
    *
    * @param key the key to look up
    * @return the value, or empty if the key has none
    */
   public Optional<Bytes> bytes(String key) {
+    return stored(key)
+        .or(() -> stored(SettingNames.dotted(key)))
+        .or(
+            () ->
+                SettingNames.element(key, list -> stored(list).map(Bytes::utf8)).map(Bytes::utf8));
+  }
+
+  private Optional<Bytes> stored(String key) {
     return Optional.ofNullable(items.get(key)).map(StoredValue::value);
   }
 

@@ -6,10 +6,11 @@ import java.util.function.Consumer;
 
 /**
  * A configuration value, or a record bound to several keys, that updates as the store changes.
- * Thread-safe; reads never block.
+ * Thread-safe; reads block only until the first value is known.
  *
  * <p>A record updates atomically: all its components come from one revision. An invalid value is
- * rejected, and the last valid value stays in effect.
+ * rejected, and the last valid value stays in effect. If the value is already invalid when it is
+ * bound, that one comes from the bucket's history or the local copy, and is never the default.
  *
  * <p>Listeners are called after a change, in order and one at a time, on the scheduler's threads
  * with no lock held. A listener may block, which delays only this value's listeners. Exceptions are
@@ -23,12 +24,11 @@ public interface ConfigValue<T> {
   String key();
 
   /**
-   * Returns the current value.
+   * Returns the current value. Waits for the first one; see {@link ConfigOptions#loadTimeout()}.
    *
-   * @return the latest valid value, or the default if there is none
-   * @throws InvalidConfigException if there is no default and no value has been valid
-   * @throws io.holdfast.kv.UnavailableException if there is no default and the view has not loaded
-   *     yet; see {@link ConfigView#ready}
+   * @return the latest valid value, or the default if the key is absent
+   * @throws InvalidConfigException if the stored value is invalid and no valid one is known
+   * @throws io.holdfast.kv.UnavailableException if the view has not loaded in time
    */
   T get();
 
@@ -50,7 +50,7 @@ public interface ConfigValue<T> {
 
   /**
    * Registers a listener for changes. A slow listener skips to the latest value; the old value is
-   * the one it last received.
+   * the one it last received. For the first stored value, the old value is the default.
    *
    * @param listener receives the old and the new value
    * @return a subscription that removes the listener when closed

@@ -20,18 +20,23 @@ import java.util.function.UnaryOperator;
 
 /**
  * An in-memory view of the configuration in a bucket, kept current by a watch. Thread-safe; reads
- * never block or contact the store.
+ * come from memory.
  *
  * <pre>{@code
  * Bucket settings = store.openOrCreateBucket(BucketConfig.of("settings"));
  * try (ConfigView config = ConfigView.on(settings)) {
- *   config.ready(Duration.ofSeconds(10));
  *   ConfigValue<Integer> limit = config.value("limits.parallel", 8);
  *   limit.subscribe(value -> System.out.println("the limit is " + value));
  *   settings.put("limits.parallel", "16"); // Any process can change it.
  *   awaitShutdown();
  * }
  * }</pre>
+ *
+ * <p>A default applies only if the store has said that the key is absent, or that the bucket does
+ * not exist. A read before the first load therefore waits for it, until {@link
+ * ConfigOptions#loadTimeout()} has passed, and then throws {@link
+ * io.holdfast.kv.UnavailableException}. On Holdfast's own threads, as in a listener or a job, it
+ * throws at once, so bind your values and then call {@link #ready} before you start those.
  *
  * <p>The view always shows one revision of the bucket, so transactions appear atomically. Changes
  * arrive in revision order, and rapid changes may be merged. While the store is unreachable, the
@@ -172,7 +177,7 @@ public interface ConfigView extends AutoCloseable {
 
   /** The source and freshness of a view's values. */
   enum State {
-    /** The store has not replied yet, and every value is its default. */
+    /** The store has not replied yet, or has no such bucket. */
     LOADING,
     /** The values come from the local copy; the store has not replied yet, or has lost them. */
     RESTORED,
@@ -190,7 +195,7 @@ public interface ConfigView extends AutoCloseable {
    *
    * @param <T> a string, number, boolean, duration or enum type
    * @param key the key to bind
-   * @param defaultValue the value to use while the key has no valid value
+   * @param defaultValue the value to use while the key is absent
    * @return the live value
    * @throws InvalidArgumentException if the type has no codec, or the key is invalid or not watched
    *     by this view
@@ -204,7 +209,7 @@ public interface ConfigView extends AutoCloseable {
    * @param <T> the value's type
    * @param key the key to bind
    * @param codec decodes and validates the stored bytes
-   * @param defaultValue the value to use while the key has no valid value
+   * @param defaultValue the value to use while the key is absent
    * @return the live value
    * @throws InvalidArgumentException if the key is invalid or not watched by this view
    */
@@ -236,8 +241,7 @@ public interface ConfigView extends AutoCloseable {
    *
    * @param <T> the record type
    * @param prefix the key prefix without a trailing dot, or empty
-   * @param defaults supplies components whose keys are missing, and the whole value until a valid
-   *     one is loaded
+   * @param defaults supplies components whose keys are absent
    * @return the live record
    * @throws InvalidArgumentException if a component is null, or has an unsupported type or a key
    *     that this view does not watch
@@ -257,7 +261,13 @@ public interface ConfigView extends AutoCloseable {
    */
   Subscription onChange(String filter, Consumer<? super ConfigDiff> listener);
 
-  /** {@return all values of this view at one revision} */
+  /**
+   * Returns all values of this view at one revision. Like {@link #get} and {@link #keys}, it waits
+   * for the first load.
+   *
+   * @return the snapshot
+   * @throws io.holdfast.kv.UnavailableException if the view has not loaded in time
+   */
   ConfigSnapshot snapshot();
 
   /**
@@ -276,9 +286,7 @@ public interface ConfigView extends AutoCloseable {
   }
 
   /** {@return the bucket revision that this view shows, or 0 if nothing has been loaded} */
-  default long revision() {
-    return snapshot().revision();
-  }
+  long revision();
 
   /** {@return whether the values are loading, restored from disk, current or stale} */
   State state();

@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.config.internal.history.BucketHistory;
+import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.kv.Bucket;
@@ -12,6 +13,8 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.WriteTurns;
+import io.holdfast.kv.internal.WriteTurns.Committer;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -155,8 +158,8 @@ public final class ConfigWriter {
   }
 
   /**
-   * Restores keys to their values at an earlier revision. The rollback is one new transaction, so
-   * it can be rolled back too. The stage fails like {@link #atAsync} and {@link
+   * Restores keys to their values and order at an earlier revision. The rollback is one new
+   * transaction, so it can be rolled back too. The stage fails like {@link #atAsync} and {@link
    * ConfigEdit#commitAsync}, or with {@link UnavailableException} if every attempt conflicts with
    * another write.
    *
@@ -170,37 +173,49 @@ public final class ConfigWriter {
       Names.checkFilter(filter);
     }
     var keys = KeyFilter.of(filters.length == 0 ? List.of(">") : List.of(filters));
-    return rollBack(revision, keys, 1);
+    return WriteTurns.inTurn(bucket, committer -> rollBack(committer, revision, keys, 1));
   }
 
-  private CompletionStage<Long> rollBack(long revision, KeyFilter keys, int attempt) {
+  private CompletionStage<Long> rollBack(
+      Committer committer, long revision, KeyFilter keys, int attempt) {
     return BucketHistory.of(bucket)
         .thenCompose(
             history -> {
               var now = history.now();
-              var back = ConfigDiff.between(now, history.at(revision)).only(keys);
+              var then = history.at(revision);
+              List<Operation> back =
+                  KeyOrder.keep(
+                      history.live(),
+                      operations(ConfigDiff.between(now, then).only(keys)),
+                      Snapshots.positioned(then).stream()
+                          .filter(key -> keys.matches(key) && then.keys().contains(key))
+                          .toList());
               return back.isEmpty()
                   ? CompletableFuture.completedFuture(now.revision())
-                  : write(back)
+                  : write(committer, back, now.revision())
                       .thenCompose(
                           done ->
                               done > 0
                                   ? CompletableFuture.completedFuture(done)
-                                  : retry(revision, keys, attempt));
+                                  : retry(committer, revision, keys, attempt));
             });
   }
 
-  /** Applies {@code change} if the bucket is still at its base revision; yields 0 on a conflict. */
-  private CompletionStage<Long> write(ConfigDiff change) {
-    var all = Transaction.when(new Condition.BucketAt(change.from()));
-    for (var each : change.changes()) {
-      all.then(
-          each.bytesAfter()
-              .<Operation>map(value -> Operation.Put.of(each.key(), value))
-              .orElseGet(() -> Operation.Delete.of(each.key())));
-    }
-    return bucket
-        .commitAsync(all.build())
+  private static List<Operation> operations(ConfigDiff change) {
+    return change.changes().stream()
+        .map(
+            each ->
+                each.bytesAfter()
+                    .<Operation>map(value -> Operation.Put.of(each.key(), value))
+                    .orElseGet(() -> Operation.Delete.of(each.key())))
+        .toList();
+  }
+
+  /** Applies {@code change} if the bucket is still at {@code base}; yields 0 on a conflict. */
+  private static CompletionStage<Long> write(
+      Committer committer, List<Operation> change, long base) {
+    return committer
+        .commit(new Transaction(List.of(new Condition.BucketAt(base)), change))
         .thenApply(
             result ->
                 result instanceof Committed done
@@ -208,9 +223,10 @@ public final class ConfigWriter {
                     : 0L);
   }
 
-  private CompletionStage<Long> retry(long revision, KeyFilter keys, int attempt) {
+  private CompletionStage<Long> retry(
+      Committer committer, long revision, KeyFilter keys, int attempt) {
     return attempt < MAX_ATTEMPTS
-        ? rollBack(revision, keys, attempt + 1)
+        ? rollBack(committer, revision, keys, attempt + 1)
         : CompletableFuture.failedFuture(
             new UnavailableException(
                 "cannot roll back bucket '"

@@ -5,14 +5,15 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reads and writes the {@code .properties} format. Output has one line per key, in key order and
- * without a timestamp, so equal maps produce equal text.
+ * Reads and writes the {@code .properties} format. Output has one line per key, in the map's order
+ * and without a timestamp, so equal maps produce equal text.
  *
  * @hidden
  */
@@ -45,10 +46,24 @@ public final class PropertiesText {
    * @param settings the keys and values
    * @return one newline-terminated line per key
    */
-  public static String write(SortedMap<String, String> settings) {
+  public static String write(Map<String, String> settings) {
     return settings.entrySet().stream()
         .map(each -> line(each.getKey(), each.getValue()))
         .collect(Collectors.joining());
+  }
+
+  /**
+   * Formats properties for a reader that expects Latin-1, by escaping all characters outside ASCII.
+   *
+   * @param settings the keys and values
+   * @return one newline-terminated line per key
+   */
+  public static String ascii(Map<String, String> settings) {
+    var text = new StringBuilder();
+    write(settings)
+        .chars()
+        .forEach(c -> text.append(c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
+    return text.toString();
   }
 
   /**

@@ -1,10 +1,9 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.naming.RelatedEntries;
 import io.holdfast.config.internal.rollout.StagedChanges;
-import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
@@ -15,11 +14,13 @@ import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.WriteTurns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Rolls out a configuration change gradually. A change is staged for an {@link Audience}, which can
@@ -53,12 +54,12 @@ public final class Rollout {
 
   /**
    * Stages a change. The result fails with {@link AlreadyExistsException} if another change is
-   * staged.
+   * staged, and with {@link InvalidArgumentException} if a stored key would hide a staged one.
    *
    * @param edit the change
    * @param audience the instances that will see it
    * @return a stage with the revision of the staged change
-   * @throws InvalidArgumentException if the edit is empty or has more than 127 keys
+   * @throws InvalidArgumentException if the edit is empty, has more than 127 keys or sets an order
    */
   public CompletionStage<Long> stageAsync(ConfigEdit edit, Audience audience) {
     var values = edit.values();
@@ -66,14 +67,26 @@ public final class Rollout {
       throw new InvalidArgumentException(
           "a staged change must have 1 to " + MAX_KEYS + " keys, got " + values.size());
     }
+    if (edit.setsOrder()) {
+      throw new InvalidArgumentException(
+          "a staged change cannot set the order of keys: commit the order separately");
+    }
+    ConfigEdit checked = edit.copy();
     var conditions = new ArrayList<Condition>(edit.conditions());
     conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));
     var change = new StagedChange(0, audience, values, "");
     var write =
         new Transaction(
             conditions, List.of(Operation.Put.of(StagedChanges.KEY, StagedChanges.encode(change))));
-    return bucket
-        .commitAsync(write)
+    return WriteTurns.inTurn(
+            bucket,
+            committer ->
+                RelatedEntries.all(bucket)
+                    .thenCompose(
+                        found -> {
+                          found.ifPresent(now -> checked.checkNotHidden(RelatedEntries.keys(now)));
+                          return committer.commit(write);
+                        }))
         .thenApply(
             result -> {
               if (result instanceof Refused refused
@@ -181,7 +194,7 @@ public final class Rollout {
    * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> promoteAsync() {
-    return change(this::promote);
+    return inTurn(promotion -> change(promotion::promote));
   }
 
   /**
@@ -192,22 +205,24 @@ public final class Rollout {
    * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> promoteAsync(Fleet fleet) {
-    return change(
-        (entry, staged) -> {
-          var refusals = fleet.refusalsOf(staged);
-          if (!refusals.isEmpty()) {
-            throw new InvalidConfigException(
-                "the staged change of bucket '"
-                    + bucket.name()
-                    + "' is refused by "
-                    + refusals.size()
-                    + " of "
-                    + fleet.instances().size()
-                    + " instances: "
-                    + String.join("; ", refusals));
-          }
-          return promote(entry, staged);
-        });
+    return inTurn(
+        promotion ->
+            change(
+                (entry, staged) -> {
+                  var refusals = fleet.refusalsOf(staged);
+                  if (!refusals.isEmpty()) {
+                    throw new InvalidConfigException(
+                        "the staged change of bucket '"
+                            + bucket.name()
+                            + "' is refused by "
+                            + refusals.size()
+                            + " of "
+                            + fleet.instances().size()
+                            + " instances: "
+                            + String.join("; ", refusals));
+                  }
+                  return promotion.promote(entry, staged);
+                }));
   }
 
   /**
@@ -217,7 +232,8 @@ public final class Rollout {
    * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> forcePromoteAsync() {
-    return change((entry, staged) -> commit(entry, staged, List.of()));
+    return inTurn(
+        promotion -> change((entry, staged) -> promotion.commit(entry, staged, List.of())));
   }
 
   /**
@@ -228,58 +244,6 @@ public final class Rollout {
    */
   public long forcePromote() throws InterruptedException {
     return Waiting.on(forcePromoteAsync());
-  }
-
-  private CompletionStage<Long> promote(Entry entry, StagedChange staged) {
-    return StagedKeys.read(bucket, staged)
-        .thenCompose(
-            keys -> {
-              if (staged.withdrawn().isEmpty() && !keys.changed().isEmpty()) {
-                throw new InvalidConfigException(
-                    "promoting the staged change of bucket '%s' would undo a newer change of %s: drop it, or force the promotion"
-                        .formatted(bucket.name(), String.join(", ", keys.changed())));
-              }
-              return commit(entry, staged, keys.unchanged());
-            });
-  }
-
-  private CompletionStage<Long> commit(
-      Entry entry, StagedChange staged, List<Condition> unchanged) {
-    if (!staged.withdrawn().isEmpty()) {
-      throw new NotFoundException(
-          "the staged change of bucket '"
-              + bucket.name()
-              + "' was withdrawn because "
-              + staged.withdrawn()
-              + ": drop it, or set its audience again to reinstate it");
-    }
-    var all =
-        Transaction.when(new Condition.KeyAt(StagedChanges.KEY, entry.revision()))
-            .then(Operation.Delete.of(StagedChanges.KEY));
-    unchanged.forEach(all::and);
-    staged
-        .values()
-        .forEach(
-            (key, value) ->
-                all.then(
-                    value
-                        .<Operation>map(text -> Operation.Put.of(key, Bytes.utf8(text)))
-                        .orElseGet(() -> Operation.Delete.of(key))));
-    return bucket.commitAsync(all.build()).thenApply(result -> revision(result, entry));
-  }
-
-  private long revision(Transaction.Result result, Entry expected) {
-    if (result instanceof Committed done) {
-      return done.firstRevision() + done.revisions() - 1;
-    }
-    if (result instanceof Refused refused && refused.conditionIndex() > 0) {
-      throw new InvalidConfigException(
-          "a staged key of bucket '"
-              + bucket.name()
-              + "' was written during the promotion: check it, and try again");
-    }
-    long actual = result instanceof Refused refused ? refused.actualRevision() : 0;
-    throw new WrongRevisionException(bucket.name(), StagedChanges.KEY, expected.revision(), actual);
   }
 
   /**
@@ -325,6 +289,10 @@ public final class Rollout {
    */
   public StagedChange drop() throws InterruptedException {
     return Waiting.on(dropAsync());
+  }
+
+  private CompletionStage<Long> inTurn(Function<Promotion, CompletionStage<Long>> steps) {
+    return WriteTurns.inTurn(bucket, committer -> steps.apply(new Promotion(bucket, committer)));
   }
 
   private <T> CompletionStage<T> change(BiFunction<Entry, StagedChange, CompletionStage<T>> next) {

@@ -83,4 +83,20 @@ class CodecTest {
     assertTrue(codec.then(n -> n + 1).isSecret());
     assertEquals(8, read(codec, "8"));
   }
+
+  @Test
+  void shouldLimitTheLengthOfANumberButNotOfText() {
+    String longest = "9".repeat(10_000);
+
+    assertEquals(new BigDecimal(longest), read(Codec.of(BigDecimal.class), longest + "\n"));
+    assertEquals(longest + "9", read(Codec.text(), longest + "9"));
+    for (Class<?> type : List.<Class<?>>of(BigDecimal.class, double.class, Duration.class)) {
+      assertEquals(
+          "the value has 10001 characters, but the limit is 10000",
+          assertThrows(InvalidArgumentException.class, () -> read(Codec.of(type), longest + "9"))
+              .getMessage());
+    }
+    var wrong = assertThrows(InvalidArgumentException.class, () -> read(Codec.integer(), longest));
+    assertTrue(wrong.getMessage().length() < 200);
+  }
 }

@@ -38,6 +38,7 @@ class ConfigMetersTest {
   void shouldReportTheStateAndKeyCountBeforeAndAfterLoading() {
     assertEquals(1, gauge("holdfast.config.stale"));
     assertEquals(0, gauge("holdfast.config.revision"));
+    assertEquals(0, gauge("holdfast.config.keys"));
     assertEquals(0, counter("holdfast.config.changes"));
     assertEquals(0, counter("holdfast.config.rejections"));
 

@@ -79,11 +79,11 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldServeTheDefaultUntilLoaded() {
+  void shouldServeNoValueUntilLoaded() {
     put("limit", "7");
     var view = ConfigView.on(bucket, world.options());
     var limit = view.value("limit", Codec.integer(), 1L);
-    assertEquals(1, limit.get());
+    assertThrows(UnavailableException.class, limit::get);
     assertEquals(ConfigView.State.LOADING, view.state());
 
     world.ready(view);
@@ -131,15 +131,14 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldServeTheDefaultAndReportAnInvalidInitialValue() {
+  void shouldReportAnInvalidInitialValue() {
     long bad = put("limit", "many");
     put("other", "fine");
 
     var view = world.view();
     var limit = view.value("limit", Codec.integer(), 1L);
 
-    assertEquals(1, limit.get());
-    assertTrue(limit.isDefault());
+    assertThrows(InvalidConfigException.class, limit::get);
     assertEquals(bad, limit.rejection().orElseThrow().revision());
     assertTrue(limit.rejection().orElseThrow().reason().contains("many"));
     assertEquals("fine", view.value("other", Codec.text(), "").get());

@@ -52,8 +52,9 @@ final class ConfigWorld {
     settle();
   }
 
+  /** Reads do not wait, because nothing runs while they do. */
   ConfigOptions options() {
-    return ConfigOptions.on(time);
+    return ConfigOptions.on(time).loadTimeout(Duration.ZERO);
   }
 
   /** Returns a view that has loaded the bucket. */

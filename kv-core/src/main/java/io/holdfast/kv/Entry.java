@@ -22,16 +22,29 @@ public sealed class Entry permits StoredEntry {
   private final long revision;
   private final long createdEpochNanos;
 
-  /** Attributes that are usually identical across entries, shared to save memory. */
+  /**
+   * Attributes that are usually identical across entries, shared to save memory.
+   *
+   * @param renewedEpochNanos the time of the last keep-alive, or 0; not part of the content
+   */
   private record Traits(
       BucketId bucket,
       EntryKind kind,
       MarkerReason reason,
       Headers headers,
       Ttl ttl,
-      @Nullable LeaseRef owner) {
+      @Nullable LeaseRef owner,
+      long renewedEpochNanos) {
     /** Replaces the generated {@code equals}, whose runtime linking slows log replay at startup. */
     boolean same(Traits other) {
+      return renewedEpochNanos == other.renewedEpochNanos && sameContent(other);
+    }
+
+    Traits renewedAt(long epochNanos) {
+      return new Traits(bucket, kind, reason, headers, ttl, owner, epochNanos);
+    }
+
+    boolean sameContent(Traits other) {
       return kind == other.kind
           && reason == other.reason
           && bucket.incarnation() == other.bucket.incarnation()
@@ -67,7 +80,7 @@ public sealed class Entry permits StoredEntry {
       long createdEpochNanos,
       Ttl ttl,
       @Nullable LeaseRef owner) {
-    this.traits = new Traits(bucket, kind, reason, headers, ttl, owner);
+    this.traits = new Traits(bucket, kind, reason, headers, ttl, owner, 0);
     this.key = key;
     this.value = value.unwrapped();
     this.revision = revision;
@@ -76,7 +89,11 @@ public sealed class Entry permits StoredEntry {
 
   /** Copies {@code entry}, sharing attributes with {@code like} if they are equal. */
   Entry(Entry entry, @Nullable Entry like) {
-    this.traits = like != null && like.traits.same(entry.traits) ? like.traits : entry.traits;
+    this(like != null && like.traits.same(entry.traits) ? like.traits : entry.traits, entry);
+  }
+
+  private Entry(Traits traits, Entry entry) {
+    this.traits = traits;
     this.key = entry.key;
     this.value = entry.value;
     this.revision = entry.revision;
@@ -135,6 +152,27 @@ public sealed class Entry permits StoredEntry {
     return createdEpochNanos;
   }
 
+  /**
+   * Returns when the TTL last started, in nanoseconds since the epoch: at a {@linkplain LeaseKeeper
+   * keep-alive}, or else at the write. An entry from a watch may lack the keep-alives.
+   *
+   * @hidden
+   */
+  @Internal
+  public final long renewedEpochNanos() {
+    return Math.max(createdEpochNanos, traits.renewedEpochNanos);
+  }
+
+  /**
+   * Returns an equal entry with this {@link #renewedEpochNanos}.
+   *
+   * @hidden
+   */
+  @Internal
+  public final Entry renewedAt(long epochNanos) {
+    return epochNanos > createdEpochNanos ? new Entry(traits.renewedAt(epochNanos), this) : this;
+  }
+
   /** Returns the TTL that the entry was written with. */
   public final Ttl ttl() {
     return traits.ttl;
@@ -162,7 +200,7 @@ public sealed class Entry permits StoredEntry {
         && revision == that.revision
         && key.equals(that.key)
         && createdEpochNanos == that.createdEpochNanos
-        && traits.equals(that.traits)
+        && traits.sameContent(that.traits)
         && Arrays.equals(value, that.value);
   }
 

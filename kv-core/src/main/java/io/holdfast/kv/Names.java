@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.Excerpt;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -34,7 +35,7 @@ public final class Names {
     if (name.isEmpty() || name.length() > MAX_BUCKET_LENGTH || !isBucketName(name)) {
       throw new InvalidArgumentException(
           "bucket name '%s' must be 1 to %s letters, digits, '_' or '-'"
-              .formatted(name, MAX_BUCKET_LENGTH));
+              .formatted(Excerpt.of(name), MAX_BUCKET_LENGTH));
     }
     return name;
   }
@@ -82,6 +83,10 @@ public final class Names {
     if (text.isEmpty()) {
       throw new InvalidArgumentException("the " + what + " is empty: " + KEY_CHARACTERS);
     }
+    // First, because the other errors quote the whole text.
+    if (text.length() > MAX_KEY_BYTES) {
+      throw tooLong(text, what);
+    }
     if (text.charAt(0) == '.' || text.charAt(text.length() - 1) == '.') {
       throw new InvalidArgumentException(
           what + " '" + text + "' begins or ends with '.': " + KEY_CHARACTERS);
@@ -116,17 +121,22 @@ public final class Names {
     }
     int bytes = ascii ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_KEY_BYTES || tokens > MAX_KEY_TOKENS) {
-      throw new InvalidArgumentException(
-          "%s of %s bytes and %s tokens is longer than %s bytes or %s tokens: '%s…'"
-              .formatted(
-                  what,
-                  bytes,
-                  tokens,
-                  MAX_KEY_BYTES,
-                  MAX_KEY_TOKENS,
-                  text.substring(0, Math.min(40, text.length()))));
+      throw tooLong(text, what);
     }
     return text;
+  }
+
+  private static InvalidArgumentException tooLong(String text, String what) {
+    long tokens = 1 + text.chars().filter(c -> c == '.').count();
+    return new InvalidArgumentException(
+        "%s of %s bytes and %s tokens is longer than %s bytes or %s tokens: '%s'"
+            .formatted(
+                what,
+                utf8Length(text),
+                tokens,
+                MAX_KEY_BYTES,
+                MAX_KEY_TOKENS,
+                Excerpt.of(text, 40)));
   }
 
   /** Treats a character as a wildcard only if it is a whole token. */

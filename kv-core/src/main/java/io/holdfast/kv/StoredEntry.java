@@ -18,7 +18,7 @@ public final class StoredEntry extends Entry {
    *
    * @param entry the content
    * @param like an entry with which to share equal attributes, or null
-   * @param leaseNanos the lease time of the write, from which deadlines are measured
+   * @param leaseNanos the lease time of the write or keep-alive, from which deadlines are measured
    * @param birth the revision at which the key was last created, which identifies a lease; 0 for
    *     markers and for older values exposed by the removal of a newer entry
    */
@@ -28,7 +28,7 @@ public final class StoredEntry extends Entry {
     this.birth = birth;
   }
 
-  /** Returns the lease time of the write, in nanoseconds. */
+  /** Returns the lease time of the write or last keep-alive, in nanoseconds. */
   public long leaseNanos() {
     return leaseNanos;
   }

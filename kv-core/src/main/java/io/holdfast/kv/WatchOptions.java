@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.ListingFilters;
 import java.util.List;
 
 /**
@@ -53,12 +54,11 @@ public record WatchOptions(List<String> filters, Start start, boolean markers, b
    * @throws InvalidArgumentException if there is no filter or one is invalid
    */
   public WatchOptions {
-    filters = List.copyOf(filters);
+    filters = ListingFilters.checked(filters);
     if (filters.isEmpty()) {
       throw new InvalidArgumentException(
           "a watch needs at least one key filter, such as \">\" for every key");
     }
-    filters.forEach(Names::checkFilter);
   }
 
   /** Returns options that watch every key, starting with its newest entry. */

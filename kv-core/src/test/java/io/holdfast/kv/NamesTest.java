@@ -90,4 +90,17 @@ class NamesTest {
         InvalidArgumentException.class,
         () -> Names.checkKey("ü".repeat(Names.MAX_KEY_BYTES / 2 + 1)));
   }
+
+  @Test
+  void shouldQuoteOnlyTheStartOfAHugeName() {
+    String huge = " .".repeat(100_000);
+
+    String key =
+        assertThrows(InvalidArgumentException.class, () -> Names.checkKey(huge)).getMessage();
+    String bucket =
+        assertThrows(InvalidArgumentException.class, () -> Names.checkBucket(huge)).getMessage();
+
+    assertTrue(key.length() < 200 && key.contains("longer than 512 bytes"), key);
+    assertTrue(bucket.length() < 200 && bucket.contains("1 to 250"), bucket);
+  }
 }

@@ -149,7 +149,8 @@ class ElectionFaultTest {
     var term = first.term().orElseThrow();
 
     alice.process.disconnect();
-    pass(Duration.ofSeconds(7));
+    // The last renewal before the deadline is sent after seven seconds.
+    pass(Duration.ofMillis(6500));
     assertInstanceOf(HoldState.AtRisk.class, term.state());
     alice.process.reconnect();
     pass(TTL);

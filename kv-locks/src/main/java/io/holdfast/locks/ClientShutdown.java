@@ -84,17 +84,18 @@ final class ClientShutdown {
   /** Starts phase 1, and completes in phase 3. */
   CompletableFuture<DrainReport> drainAsync(Duration longest) {
     checkNotNegative(longest);
+    Runnable endLeases = endingLeases();
     session.post(
         () -> {
           var unused =
               drained.thenRun(
                   () -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
-          holds.whenEmpty(this::endLeases);
+          holds.whenEmpty(endLeases);
           session.calls.close();
           if (holds.all().isEmpty()) {
-            endLeases();
+            endLeases.run();
           } else {
-            session.after(longest, this::endLeases);
+            session.after(longest, endLeases);
           }
         });
     return session.context.around(closed.copy());
@@ -145,7 +146,7 @@ final class ClientShutdown {
 
   /** Starts phase 2, and completes in phase 3. */
   CompletableFuture<Void> closeAsync() {
-    session.post(this::endLeases);
+    session.post(endingLeases());
     return session.context.around(closed.thenAccept(left -> {}));
   }
 
@@ -182,8 +183,14 @@ final class ClientShutdown {
     }
   }
 
+  /** Returns phase 2 as a task, for a shutdown by the calling thread. */
+  private Runnable endingLeases() {
+    Thread closing = Thread.currentThread();
+    return () -> endLeases(closing);
+  }
+
   /** Phase 2. Idempotent. */
-  private void endLeases() {
+  private void endLeases(Thread closing) {
     if (isClosing()) {
       return;
     }
@@ -192,7 +199,8 @@ final class ClientShutdown {
     session.calls.close();
     closeObservations.run();
     var unusedEnd = leasesEnded.thenRun(() -> session.post(this::completePendingReleases));
-    var unused = holds.closeLeases().whenComplete((nothing, error) -> leasesEnded.complete(null));
+    var unused =
+        holds.closeLeases(closing).whenComplete((nothing, error) -> leasesEnded.complete(null));
   }
 
   private void completePendingReleases() {

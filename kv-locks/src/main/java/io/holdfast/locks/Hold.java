@@ -14,9 +14,13 @@ import java.util.function.Consumer;
 /**
  * A granted lock or permit. Once released or lost, it is never held again. Thread-safe.
  *
- * <p>The listeners of one hold are called sequentially, in order, on the scheduler's threads, with
- * no internal lock held. A listener that blocks delays only the other listeners of that hold.
- * Exceptions from listeners are logged.
+ * <p>With the Spring Boot starter, a mutex or a write lock that is released inside a transaction
+ * that can write stays held until that transaction ends. The release returns at once. Until then,
+ * the same thread or reactive pipeline can acquire the lock again, and receives the same hold.
+ *
+ * <p>Each listener receives its calls one at a time and in order, on the scheduler's threads, with
+ * no internal lock held. Different listeners can run concurrently, so one that blocks delays no
+ * other. Exceptions from listeners are logged.
  */
 public interface Hold extends AutoCloseable {
   /** {@return the name of the lock} */

@@ -15,8 +15,8 @@ import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.KeptLocks;
+import io.holdfast.locks.internal.inspect.ChainReader;
 import io.holdfast.locks.internal.inspect.LockListing;
-import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.mutex.HolderWatch;
 import io.holdfast.locks.internal.mutex.OrderedMultiLock;
 import io.holdfast.locks.internal.mutex.QueuedMutex;
@@ -160,7 +160,7 @@ final class LockClient implements Locks, ClosingClient {
   public CompletableFuture<WaitChain> waitChainAsync(String name) {
     var keys = LockKeys.of(name);
     return session.callOnce(
-        bucket -> bucket.entriesAsync(LockTable.FILTERS.toArray(String[]::new)),
+        bucket -> new ChainReader(bucket, keys.name()).read(),
         found -> new LockListing(found).chain(keys.name()));
   }
 

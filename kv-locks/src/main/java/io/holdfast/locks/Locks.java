@@ -376,9 +376,10 @@ public interface Locks extends AutoCloseable {
    * Closes the client. Pending calls fail, holds end with {@link LossReason.Closed}, and deleting
    * the lease removes them all from the store atomically.
    *
-   * <p>The lock of a running {@link Mutex#whileHeld} task stays taken until the task ends or the
-   * lease expires, and that of a cancelled {@link Mutex#whileHeldAsync} stage until the lease
-   * expires. A warning names such locks. To let tasks finish, call {@link #drain} first.
+   * <p>The lock of a running {@link Mutex#whileHeld} task, or of a handle that another thread has
+   * acquired, stays taken until it is released or the lease expires, and that of a cancelled {@link
+   * Mutex#whileHeldAsync} stage until the lease expires. A warning names such locks. To let tasks
+   * finish, call {@link #drain} first.
    *
    * @return a future that completes when the store confirms the deletion or retries are exhausted
    */

@@ -19,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,26 +200,6 @@ public final class LocksOptions {
   }
 
   /**
-   * Records the application in the client's lease, so that another application can notice that it
-   * uses the same lock names.
-   *
-   * @param name the application's name, of which 64 characters are kept; empty for none
-   * @return the updated options
-   */
-  @Internal
-  public LocksOptions application(String name) {
-    String kept =
-        name.codePoints().limit(64).mapToObj(Character::toString).collect(Collectors.joining());
-    return with(copy -> copy.application = kept);
-  }
-
-  /** {@return the application that the lease records, or an empty string} */
-  @Internal
-  public String application() {
-    return values.application;
-  }
-
-  /**
    * Lets a framework surround each run of a job and each call of a partition's repeated task.
    *
    * @param wrapper called on the task's thread
@@ -310,7 +289,6 @@ public final class LocksOptions {
     int replicas;
 
     Purpose purpose = Purpose.LOCK;
-    String application = "";
     UnaryOperator<Callable<Boolean>> taskWrapper = UnaryOperator.identity();
 
     Values() {
@@ -329,7 +307,6 @@ public final class LocksOptions {
       context = other.context;
       replicas = other.replicas;
       purpose = other.purpose;
-      application = other.application;
       taskWrapper = other.taskWrapper;
     }
   }

@@ -10,13 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.internal.hold.AsyncSection;
 import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.testkit.LogText;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a client leaves in the store when it closes during a task, in virtual time. */
 class CloseDuringWorkTest {
@@ -208,5 +212,36 @@ class CloseDuringWorkTest {
 
     assertThrows(
         UnavailableException.class, () -> ((ClosingClient) locks).drainBounded(ofMillis(1)));
+  }
+
+  private CompletableFuture<Optional<Runnable>> onAnotherThread(Recipe recipe) {
+    var granted = new CompletableFuture<Optional<Runnable>>();
+    CompletableFuture.runAsync(() -> Futures.forward(recipe.tryAcquire(alice.locks, LONG), granted))
+        .join();
+    return granted;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepAHandleOfAnotherThreadUntilItIsReleased(Recipe recipe) {
+    var request = onAnotherThread(recipe);
+    Runnable release = world.get(request).orElseThrow();
+    var rival = recipe.blocker().tryAcquire(bob.locks, LONG);
+
+    world.get(alice.locks.closeAsync());
+    assertFalse(world.time.runUntil(rival::isDone, ofSeconds(5)));
+
+    release.run();
+    assertTrue(world.time.runUntil(rival::isDone, ofMillis(100)));
+  }
+
+  @Test
+  void shouldKeepEveryPartOfAnotherThreadsMultiLock() {
+    world.get(onAnotherThread(Recipe.MULTI_LOCK));
+    alice.acquire("own");
+
+    world.get(alice.locks.drainAsync(ofSeconds(1)));
+
+    assertEquals(List.of("lock.a", "lock.b"), world.keys("lock.>").stream().sorted().toList());
   }
 }

@@ -26,6 +26,7 @@ class RenewalBacklogTest {
 
   @BeforeEach
   void grantLeases() {
+    client.link.renewByWriting();
     client.link.delay(ofMillis(1));
     for (int i = 0; i < LEASES; i++) {
       grant(TTL);

@@ -207,4 +207,33 @@ class ShortTimeoutTest {
   private <T> T get(CompletionStage<T> stage) {
     return VirtualTime.await(world.time(), stage, LONG);
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLeaveNoTicketAfterATimeout(Recipe recipe) {
+    var near = new LockWorld(1);
+    var rival = near.peer("rival");
+    rival.link.delay(Duration.ofMillis(20));
+    var release = near.get(recipe.blocker().tryAcquire(near.peer("holder").locks, LONG));
+
+    assertTrue(near.get(recipe.tryAcquire(rival.locks, Duration.ofSeconds(1))).isEmpty());
+    release.orElseThrow().run();
+    near.settle();
+
+    assertTrue(near.get(recipe.tryAcquire(near.peer("next").locks, Duration.ZERO)).isPresent());
+  }
+
+  @Test
+  void shouldWaitOnlyBrieflyForTheRemovalOfATicket() {
+    var slow = new LockWorld(1);
+    slow.peer("holder").acquire("a");
+    var rival = slow.peer("rival");
+    var attempt = Recipe.MUTEX.tryAcquire(rival.locks, Duration.ofSeconds(1));
+    slow.time.advance(Duration.ofMillis(900));
+    rival.link.stall("commitAsync");
+
+    slow.time.advance(Duration.ofMillis(201));
+
+    assertTrue(attempt.isDone() && attempt.join().isEmpty());
+  }
 }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.internal.inspect.ChainReader;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +63,22 @@ class WaitChainTest {
 
   private static List<String> names(WaitChain chain) {
     return chain.links().stream().map(LockStatus::name).toList();
+  }
+
+  @Test
+  void shouldNotReadTheMutexesThatNobodyWaitsFor() throws Exception {
+    for (int i = 0; i < 50; i++) {
+      assertTrue(one.mutex("other-" + i).acquire(LONG).held());
+    }
+    assertTrue(on(first, () -> one.mutex("a").acquire(LONG)).held());
+    assertTrue(on(second, () -> two.mutex("b").acquire(LONG)).held());
+    var reader = new ChainReader(store.bucket("locks"), "a");
+    assertEquals(1, Waiting.on(reader.read()).items().size());
+
+    queued.add(queue(first, one, "b"));
+
+    assertEquals(3, Waiting.on(reader.read()).items().size(), "two holders and a ticket");
+    assertEquals(List.of("a", "b"), names(one.waitChain("a")));
   }
 
   @Test

@@ -45,6 +45,7 @@ class WaitingCallersTest {
   private static final int SEEDS = Seeds.count(TestDepth.of(50, 2_000));
   private static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Duration FIRST_REPLY = ofSeconds(3);
+  private static final Duration TICKET_REMOVAL = Duration.ofMillis(100);
   private static final int ACQUIRE_WINDOW = 16;
 
   /** The client's supervision, and the renewal and the deadline of its lease. */
@@ -249,7 +250,7 @@ class WaitingCallersTest {
 
       CompletableFuture<?> call(Way way, Duration timeout, Duration hold) {
         Duration limit = timeout.compareTo(FIRST_REPLY) > 0 ? timeout : FIRST_REPLY;
-        Duration deadline = world.time.elapsed().plus(limit);
+        Duration deadline = world.time.elapsed().plus(limit).plus(TICKET_REMOVAL);
         unfinished++;
         var call = way.acquire.apply(locks, timeout);
         var unused =

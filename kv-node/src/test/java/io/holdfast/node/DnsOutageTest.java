@@ -11,6 +11,8 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.raft.Recovery;
+import io.holdfast.raft.RecoveryOptions;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.OwnAddress;
@@ -109,7 +111,7 @@ class DnsOutageTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldUseAnotherStoreAtTheLastAddressOnlyAfterALookup(Kind kind) throws Exception {
+  void shouldUseARestoreAtTheLastAddressOnlyAfterALookup(Kind kind) throws Exception {
     HoldfastNode ours = start(kind, "ours", address);
     try (var log = new LogText();
         var store = RemoteStore.connect(options().build())) {
@@ -193,8 +195,16 @@ class DnsOutageTest {
         .toList();
   }
 
-  /** Starts a store that has one bucket, {@code name}. */
+  /** Starts a store that has one bucket, {@code name}. A durable "theirs" is a restore. */
   private HoldfastNode start(Kind kind, String name, InetSocketAddress at) throws Exception {
+    if (kind != Kind.MEMORY_WITH_TLS && name.equals("theirs")) {
+      Path backup = directory.resolve("backup");
+      try (var source = HoldfastNode.builder().memory().start()) {
+        source.store().createBucket(BucketConfig.of(name));
+        source.backup(backup);
+      }
+      Recovery.with(RecoveryOptions.DEFAULT).restore(backup, directory.resolve(name));
+    }
     var builder = HoldfastNode.builder().listen(at.getHostString(), at.getPort());
     if (kind == Kind.MEMORY_WITH_TLS) {
       builder.memory();

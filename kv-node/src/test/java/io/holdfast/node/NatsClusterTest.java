@@ -161,13 +161,13 @@ class NatsClusterTest {
 
   @Test
   @Tag("G40")
-  void shouldHideExtensionRepliesFromRestrictedUsersOnEveryNode() throws Exception {
+  void shouldHideRepliesFromRestrictedUsersOnEveryNode() throws Exception {
     bucket("P", "", 1);
     var others = new ArrayList<Subscription>();
     for (int node = 0; node < 3; node++) {
       Connection limited = connect(node, "limited");
-      others.add(limited.subscribe("_INBOX.>"));
-      others.add(limited.subscribe("_INBOX.>", "g" + node));
+      others.add(limited.subscribe("*.*.*"));
+      others.add(limited.subscribe("*.*.*", "g" + node));
     }
     awaitRoutes();
 
@@ -177,12 +177,14 @@ class NatsClusterTest {
           request(admin, "$HOLDFAST.API.LIST.P", "{'v':1,'filters':['>'],'digest':true}")
               .has("digest"));
       assertTrue(request(admin, "$HOLDFAST.API.CLUSTER.STATUS", "{'v':1}").has("nodes"));
+      assertTrue(request(admin, "$JS.API.STREAM.INFO.KV_P", "").has("state"));
+      admin.publish("$JS.API.STREAM.INFO.KV_P", "own.inbox.1", new byte[0]);
     }
     awaitRoutes();
     assertEquals(0, received(others));
 
-    // A standard reply shows that these subscriptions would have received the others.
-    request(clients.get(0), "$JS.API.STREAM.INFO.KV_P", "");
+    // An event shows that these subscriptions would have received the others.
+    clients.get(0).publish("an.ordinary.event", new byte[0]);
     awaitRoutes();
     assertEquals(others.size(), received(others));
   }

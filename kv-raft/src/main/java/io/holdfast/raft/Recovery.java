@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  * or as the first node of a new cluster. Stop all nodes of the old store first.
  *
  * <p>New fencing tokens and revisions exceed all earlier ones, including those that the source does
- * not contain, provided that this machine's clock is not behind the latest time that the old store
- * has ever recorded. Otherwise, set {@link RecoveryOptions#tokenFloor}. All locks are released.
+ * not contain, provided that this machine's clock is not behind any clock under which the old store
+ * created a bucket. Otherwise, set {@link RecoveryOptions#tokenFloor}. All locks are released.
  */
 public final class Recovery {
   private static final Log log = Log.of(Recovery.class);

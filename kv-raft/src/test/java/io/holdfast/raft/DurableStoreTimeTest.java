@@ -9,6 +9,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.testkit.Eventually;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -98,18 +99,39 @@ class DurableStoreTimeTest {
     }
   }
 
+  @Test
+  void shouldExpireALeaseHoweverOftenAnIdleStoreRestarts() throws Exception {
+    try (var store = open()) {
+      grant(store);
+    }
+    for (int run = 0; run < 5; run++) {
+      try (var store = open()) {
+        for (int tick = 0; tick < 60; tick++) {
+          scheduler.advance(ClockPolicy.TICK);
+          // Gives a note of the time the chance to be written, without being a write itself.
+          TimeUnit.MILLISECONDS.sleep(2);
+        }
+        store.readBarrier().join();
+      }
+    }
+
+    try (var store = open()) {
+      assertFalse(alive(store), "five runs of 3 s counted for less than 10 s");
+    }
+  }
+
   /** On a busy machine, ticks are often late. That must not make time fall behind. */
   @Test
   void shouldExpireAKeyOnTimeEvenIfTheTimerAlwaysFiresLate() throws InterruptedException {
     try (var store = open()) {
       grant(store);
 
-      for (int i = 0; i < 25; i++) {
+      for (int i = 0; i < 24; i++) {
         scheduler.skip(Duration.ofMillis(390));
         scheduler.advance(Duration.ofMillis(10));
       }
       assertTrue(alive(store));
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < 4; i++) {
         scheduler.skip(Duration.ofMillis(390));
         scheduler.advance(Duration.ofMillis(10));
         touch(store);

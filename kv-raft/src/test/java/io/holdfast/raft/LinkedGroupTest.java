@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.raft.LinkedGroup.Asked;
 import io.holdfast.raft.LinkedGroup.Leading;
 import io.holdfast.raft.LinkedGroup.Node;
+import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +118,16 @@ class LinkedGroupTest {
   @Test
   void shouldServeLinearizableReadsOnEveryNode() throws Exception {
     Leading leading = group.leader();
+    for (Node node : group.nodes()) {
+      // A follower may learn of the leader only after the first write has been committed.
+      Eventually.once(
+          Duration.ofSeconds(LONG_SECONDS),
+          ExecutionException.class,
+          () -> {
+            node.confirm();
+            return true;
+          });
+    }
     for (int i = 0; i < 20; i++) {
       var expected = write(leading, i, 1).get(0);
       for (Node node : group.nodes()) {

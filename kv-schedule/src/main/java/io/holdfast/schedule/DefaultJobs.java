@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,8 @@ final class DefaultJobs implements Jobs, LocalJobs {
   private final Set<String> names = new HashSet<>();
   private final CompletableFuture<Void> firstJob = new CompletableFuture<>();
   private boolean started;
-  private final AtomicBoolean draining = new AtomicBoolean();
+  private Executor whenReady = Runnable::run;
+  private boolean draining;
   private volatile @Nullable Candidacy candidacy;
   private volatile @Nullable SpreadDispatcher spread;
 
@@ -125,6 +126,19 @@ final class DefaultJobs implements Jobs, LocalJobs {
     for (Job job : jobs) {
       add(job);
     }
+    whenReady.execute(this::campaign);
+  }
+
+  @Override
+  public synchronized void campaignThrough(Executor whenReady) {
+    this.whenReady = whenReady;
+  }
+
+  private synchronized void campaign() {
+    if (draining) {
+      return;
+    }
+    var spreading = spread;
     if (spreading != null) {
       spreading.start(election);
       supervisor.start(spreading);
@@ -136,7 +150,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
   }
 
   private void checkOpen(String operation) {
-    if (draining.get()) {
+    if (draining) {
       throw new UnavailableException("cannot " + operation + ": the job scheduler is closed");
     }
   }
@@ -230,12 +244,19 @@ final class DefaultJobs implements Jobs, LocalJobs {
     if (leavingAlready != null) {
       return awaitShutdown(limit, leavingAlready).thenApply(left -> idle.isDone());
     }
-    if (draining.compareAndSet(false, true)) {
+    if (tryBeginDrain()) {
       var unused =
           spread != null ? spread.leave() : runners.detached().thenRun(() -> handOver(idle));
     }
     return within(timeout, idle)
         .thenCompose(finished -> awaitShutdown(limit, shutDown(idle)).thenApply(left -> finished));
+  }
+
+  /** Synchronized, so that a campaign has either begun or never will. */
+  private synchronized boolean tryBeginDrain() {
+    boolean first = !draining;
+    draining = true;
+    return first;
   }
 
   private CompletableFuture<Void> awaitShutdown(Duration limit, CompletableFuture<Void> shutdown) {

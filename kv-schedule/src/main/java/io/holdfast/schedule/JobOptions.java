@@ -1,24 +1,27 @@
 package io.holdfast.schedule;
 
 import io.holdfast.kv.InvalidArgumentException;
+import org.jspecify.annotations.Nullable;
 
 /** Immutable options for running jobs. Start with {@link #DEFAULT}. */
 public final class JobOptions {
-  /** One leader runs all jobs, as many at once as are due. */
-  public static final JobOptions DEFAULT = new JobOptions(false, Integer.MAX_VALUE);
+  /** The jobs are {@linkplain #spread spread}, and as many run at once as are due. */
+  public static final JobOptions DEFAULT = new JobOptions(null, Integer.MAX_VALUE);
 
-  private final boolean spread;
+  /** Null unless it was chosen. */
+  private final @Nullable Boolean spread;
+
   private final int maxConcurrentRuns;
 
-  private JobOptions(boolean spread, int maxConcurrentRuns) {
+  private JobOptions(@Nullable Boolean spread, int maxConcurrentRuns) {
     this.spread = spread;
     this.maxConcurrentRuns = maxConcurrentRuns;
   }
 
   /**
-   * Spreads the jobs evenly over the processes that have this option. Each job has one owner among
-   * those that define it, and moves only between runs. While the leader is a process without the
-   * option, that process runs all jobs.
+   * Spreads the jobs evenly over the processes. Each job has its own fencing token and one owner
+   * among the processes that define it, and moves only between runs. This is the default, unless
+   * {@link #maxConcurrentRuns(int)} is set.
    *
    * @return the updated options
    */
@@ -27,8 +30,20 @@ public final class JobOptions {
   }
 
   /**
+   * Runs all jobs in one elected process, with one fencing token. While a process with this option
+   * leads, only the jobs that it defines run.
+   *
+   * @return the updated options
+   */
+  public JobOptions onLeader() {
+    return new JobOptions(false, maxConcurrentRuns);
+  }
+
+  /**
    * Limits the runs that are active in this process at once. Due jobs wait in order, and a tick
-   * that waits past its {@linkplain Job#startingDeadline starting deadline} is missed.
+   * that waits past its {@linkplain Job#startingDeadline starting deadline} is missed. Without
+   * {@link #spread}, the jobs then run {@linkplain #onLeader on the leader}, so that the limit
+   * holds for the whole application.
    *
    * @param runs the limit, positive
    * @return the updated options
@@ -43,7 +58,7 @@ public final class JobOptions {
 
   /** {@return whether the jobs are spread over the processes} */
   public boolean isSpread() {
-    return spread;
+    return spread == null ? maxConcurrentRuns == Integer.MAX_VALUE : spread;
   }
 
   /** {@return the limit on active runs, or {@link Integer#MAX_VALUE} if there is none} */

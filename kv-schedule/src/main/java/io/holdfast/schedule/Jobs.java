@@ -23,11 +23,11 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>The processes elect a leader, which runs all jobs, or they {@linkplain JobOptions#spread
- * spread} the jobs among them. Any process can trigger, pause or inspect a job, even without
- * calling {@link #start(Job...) start}. Those operations fail like those of a {@link
- * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no process has
- * registered the job yet.
+ * <p>The processes {@linkplain JobOptions#spread spread} the jobs among them, or {@linkplain
+ * JobOptions#onLeader elect a leader} that runs all. Any process can trigger, pause or inspect a
+ * job, even without calling {@link #start(Job...) start}. Those operations fail like those of a
+ * {@link io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no process
+ * has registered the job yet.
  *
  * <p>A run costs about eight small requests, and an idle job one a minute. When several ticks
  * become due during a run, all but the latest are counted as skipped.
@@ -71,7 +71,7 @@ public interface Jobs extends AutoCloseable {
   /**
    * Creates a job scheduler on the caller's threads; each active run occupies one. The bucket
    * defaults to {@link #BUCKET}. It must be the same in all processes and used for nothing else.
-   * After the leader crashes, no jobs run for {@link LocksOptions#leaseTtl}.
+   * After a process crashes, its jobs do not run for {@link LocksOptions#leaseTtl}.
    *
    * @param store the store that the processes share
    * @param options the election options, including the scheduler
@@ -84,9 +84,9 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Joins the election and runs the jobs whenever this process is the leader.
+   * Joins the processes among which the jobs are spread.
    *
-   * @param jobs the jobs, which should be the same in every process
+   * @param jobs the jobs that this process can run
    * @throws io.holdfast.kv.InvalidArgumentException if there are no jobs or two have the same name
    * @throws IllegalStateException if already started
    */

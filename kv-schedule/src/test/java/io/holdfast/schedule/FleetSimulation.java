@@ -124,7 +124,7 @@ final class FleetSimulation {
                 .random(random.split()));
     boolean spreads = spreading > 0 && random.nextDouble() < spreading;
     jobs.start(
-        spreads ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT,
+        spreads ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT.onLeader(),
         job(ONCE, process),
         job(AGAIN, process));
     if (added) {

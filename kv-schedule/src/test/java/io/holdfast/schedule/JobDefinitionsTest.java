@@ -63,7 +63,7 @@ class JobDefinitionsTest {
   }
 
   private static JobOptions how(boolean spread) {
-    return spread ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT;
+    return spread ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT.onLeader();
   }
 
   private void passTo(int second) {
@@ -101,8 +101,8 @@ class JobDefinitionsTest {
 
   @Test
   void shouldReportAJobThatOnlyAFollowerDefinesUntilItIsRemoved() {
-    start("a", JobOptions.DEFAULT);
-    Jobs b = start("b", JobOptions.DEFAULT, every("new", 10));
+    start("a", JobOptions.DEFAULT.onLeader());
+    Jobs b = start("b", JobOptions.DEFAULT.onLeader(), every("new", 10));
     passTo(45);
     assertEquals(JobReport.State.OVERDUE, report().state());
     b.remove("new");
@@ -127,7 +127,7 @@ class JobDefinitionsTest {
   @Test
   void shouldExpireTheMarkerOfATriggerButNotTheNextTrigger() {
     length = Duration.ofSeconds(60);
-    Jobs jobs = start("a", JobOptions.DEFAULT, every("job", 3600));
+    Jobs jobs = start("a", JobOptions.DEFAULT.onLeader(), every("job", 3600));
     get(jobs.triggerAsync("job"));
     passTo(5);
     get(jobs.triggerAsync("job"));
@@ -140,17 +140,17 @@ class JobDefinitionsTest {
 
   @Test
   void shouldKeepRunningANewJobThatOnlyAFollowerRemoves() {
-    start("a", JobOptions.DEFAULT, every("job", 60));
-    start("b", JobOptions.DEFAULT, every("job", 60)).remove("job");
+    start("a", JobOptions.DEFAULT.onLeader(), every("job", 60));
+    start("b", JobOptions.DEFAULT.onLeader(), every("job", 60)).remove("job");
     passTo(70);
     assertEquals(List.of("job@60"), runs);
   }
 
   @Test
   void shouldReportAnotherScheduleAndRunATickThatBothContain() {
-    start("a", JobOptions.DEFAULT, every("job", 100));
+    start("a", JobOptions.DEFAULT.onLeader(), every("job", 100));
     Job other = every("job", 50).startingDeadline(Duration.ofSeconds(20));
-    start("b", JobOptions.DEFAULT, other);
+    start("b", JobOptions.DEFAULT.onLeader(), other);
     passTo(97);
     assertTrue(report().otherSchedule().startsWith("every 50s (b"), report()::toString);
     processes.get("a").scheduler().kill();
@@ -162,19 +162,19 @@ class JobDefinitionsTest {
 
   @Test
   void shouldRecordATickThatBothSchedulesContainAsMissedAfterAnOutage() {
-    start("a", JobOptions.DEFAULT, every("job", 300));
+    start("a", JobOptions.DEFAULT.onLeader(), every("job", 300));
     passTo(10);
     processes.get("a").scheduler().kill();
     passTo(400);
-    start("b", JobOptions.DEFAULT, every("job", 150));
+    start("b", JobOptions.DEFAULT.onLeader(), every("job", 150));
     passTo(410);
     assertEquals(JobReport.State.MISSED, report().state());
   }
 
   @Test
   void shouldStopReportingAScheduleWhenItsProcessIsGone() {
-    start("a", JobOptions.DEFAULT, every("job", 100));
-    start("b", JobOptions.DEFAULT, every("job", 50));
+    start("a", JobOptions.DEFAULT.onLeader(), every("job", 100));
+    start("b", JobOptions.DEFAULT.onLeader(), every("job", 50));
     processes.get("b").scheduler().kill();
     assertTrue(report().otherSchedule().contains("50s"));
     passTo(60);
@@ -208,8 +208,8 @@ class JobDefinitionsTest {
 
   @Test
   void shouldRepeatNoTickOfAForgottenJobThatAnotherProcessDefines() {
-    Jobs a = start("a", JobOptions.DEFAULT, every("job", 60));
-    start("b", JobOptions.DEFAULT, every("job", 60));
+    Jobs a = start("a", JobOptions.DEFAULT.onLeader(), every("job", 60));
+    start("b", JobOptions.DEFAULT.onLeader(), every("job", 60));
     passTo(62);
     get(a.forgetAsync("job"));
     get(a.drainAsync(Duration.ZERO));
@@ -223,7 +223,7 @@ class JobDefinitionsTest {
     try (var log = new LogText()) {
       start(
           "a",
-          JobOptions.DEFAULT.maxConcurrentRuns(1),
+          JobOptions.DEFAULT.onLeader().maxConcurrentRuns(1),
           every("long", 10),
           every("queued", 20).startingDeadline(Duration.ofSeconds(2)));
       passTo(38);

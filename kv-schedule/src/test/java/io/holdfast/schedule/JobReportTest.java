@@ -85,7 +85,7 @@ class JobReportTest {
 
   private Jobs start(Job job) {
     var jobs = Jobs.on(store, LocksOptions.on(time.client(job.name())).random(random.split()));
-    jobs.start(job);
+    jobs.start(JobOptions.DEFAULT.onLeader(), job);
     time.advance(Duration.ofSeconds(1));
     return jobs;
   }

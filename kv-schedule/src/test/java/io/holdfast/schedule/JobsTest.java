@@ -62,7 +62,7 @@ class JobsTest {
 
   private Member process(String name, Job job) {
     var process = new Member(name);
-    process.jobs.start(job);
+    process.jobs.start(JobOptions.DEFAULT.onLeader(), job);
     pass(Duration.ofSeconds(1));
     return process;
   }

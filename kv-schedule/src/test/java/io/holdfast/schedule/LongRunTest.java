@@ -242,7 +242,7 @@ class LongRunTest {
 
   private Jobs start(String owner, Job... defined) {
     var jobs = Jobs.on(store, options(owner));
-    jobs.start(defined);
+    jobs.start(JobOptions.DEFAULT.onLeader(), defined);
     pass(1);
     return jobs;
   }

@@ -15,7 +15,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Schedules the same jobs in three processes, kills the leader and shows another taking over. */
+/**
+ * Schedules the same jobs in three processes, kills a job's owner and shows another taking over.
+ */
 public final class ScheduleSample {
   static final String JOBS = "sample-jobs";
   static final String READINGS = "sample-readings";

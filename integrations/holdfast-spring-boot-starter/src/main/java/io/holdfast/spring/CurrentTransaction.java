@@ -11,7 +11,7 @@ import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
 /**
  * Fences this thread's JDBC or JPA transaction, as {@link DistributedLock#fenced} does. Call it
  * before the transaction reads the data to be changed. {@link ReactiveLocks} has the same for
- * R2DBC.
+ * R2DBC. A lazy connection is fenced at its first use.
  *
  * <p>The transaction then commits only while the lock is held, and otherwise fails with {@link
  * io.holdfast.locks.LockLostException}. The methods throw {@link
@@ -33,8 +33,8 @@ public final class CurrentTransaction {
   }
 
   /**
-   * Fences the transaction for a lock. A hold from {@link CurrentToken#hold} is kept until the
-   * transaction ends. Release any other only after the commit.
+   * Fences the transaction for a lock. The lock is kept until the transaction ends, unless another
+   * thread releases it by hand.
    *
    * @param hold a mutex or a write lock, from any thread
    */

@@ -23,10 +23,12 @@ import org.springframework.core.annotation.AliasFor;
  * <h2>When the lock is held</h2>
  *
  * <p>The lock is acquired before the method's transaction begins, and before Spring's retry and
- * method security interceptors run. It opens no database connection and causes no flush. It is
- * released when the method has returned, the database transactions that are active in it have
- * ended, and a {@link java.util.concurrent.CompletionStage} or {@code Mono} that it returned has
- * completed. As with {@code @Transactional}, a call on {@code this} is not intercepted.
+ * method security interceptors run. It causes no flush. Entities that Hibernate loaded before the
+ * lock are read again, and MyBatis's session cache is cleared. On MySQL and MariaDB, a call is
+ * refused if it would read an old snapshot of its caller's transaction. It is released when the
+ * method has returned, the database transactions that are active in it have ended, and a {@link
+ * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. As with
+ * {@code @Transactional}, a call on {@code this} is not intercepted.
  *
  * <h2>Timeouts and lost locks</h2>
  *
@@ -55,10 +57,11 @@ import org.springframework.core.annotation.AliasFor;
  * threads, without the caller's thread-local values, such as the security context. An {@code async}
  * method stays on the caller's thread if the caller has a transaction or already holds the lock.
  *
- * <p>If a subscriber cancels a {@code Mono} that is in a transaction, the transaction rolls back
- * after up to 1 s. Any other {@code Mono} may finish under the lock for up to {@code
- * holdfast.lease-ttl}, and a {@code CompletionStage} always does. Losing the lock cancels a {@code
- * Mono} or an {@code async} stage that has not begun to commit.
+ * <p>A {@code Mono} or a {@code CompletionStage} that has started runs to its end under the lock,
+ * even if its caller cancels it, so give one that may never end an {@link #atMost}. The transaction
+ * of a cancelled {@code Mono} then rolls back. The exception is a {@code Mono} that is cancelled
+ * inside its caller's transaction, as by a {@code timeout} there: it is stopped at once. Losing the
+ * lock cancels a {@code Mono} or an {@code async} stage that has not begun to commit.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,6 +15,8 @@ import java.lang.annotation.Target;
  * {@link LeadershipEvent}, and otherwise at its first call or subscription. The first call waits up
  * to 5 seconds for a leader, unless an {@code EventListener} method takes that event.
  *
+ * <p>If the last call of a method with a fixed delay or rate was skipped, a new leader repeats it.
+ *
  * <p>On shutdown, leadership passes on after running methods and their transactions have ended. A
  * transaction fails with {@link io.holdfast.locks.LockLostException} instead of committing if the
  * term is known to be lost.

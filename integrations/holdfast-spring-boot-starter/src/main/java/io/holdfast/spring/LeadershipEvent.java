@@ -6,8 +6,10 @@ import io.holdfast.election.Revocation;
 /**
  * Published when this instance starts or stops leading its application, in strict alternation.
  *
- * <p>Listeners must return soon and must not throw, or later listeners miss {@link Revoked}. Work
- * that a listener starts should check {@code term.isLeader()}.
+ * <p>Listeners receive {@link Granted} one after the other, and if one throws, the instance
+ * resigns. Each receives {@link Revoked} even if another throws or is still working: in order, but
+ * a slow listener delays the next by at most a second. Work that a listener starts should check
+ * {@code term.isLeader()}.
  */
 public sealed interface LeadershipEvent {
   /** {@return the term that started or ended} */

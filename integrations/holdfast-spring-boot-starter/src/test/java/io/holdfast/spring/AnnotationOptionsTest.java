@@ -94,6 +94,11 @@ class AnnotationOptionsTest {
     }
 
     @Override
+    public void onStart(Observation.Context wait) {
+      observed.add(wait.getLowCardinalityKeyValue("outcome").getValue());
+    }
+
+    @Override
     public void onStop(Observation.Context wait) {
       wait.getLowCardinalityKeyValues().forEach(tag -> observed.add(tag.getValue()));
     }
@@ -168,7 +173,8 @@ class AnnotationOptionsTest {
     Hold other = locks.mutex("item:2").acquireAsync(LONG).get();
     assertThrows(LockTimeoutException.class, () -> service.item(2, () -> 1));
     other.close();
-    assertEquals(List.of("item:#{#id}", "granted", "item:#{#id}", "busy"), observed);
+    assertEquals(
+        List.of("waiting", "item:#{#id}", "granted", "waiting", "item:#{#id}", "busy"), observed);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigView;
@@ -70,13 +71,16 @@ class ConfigImportTest {
     @Bean
     BeanFactoryPostProcessor wrapper(ConfigurableEnvironment environment) {
       var sources = environment.getPropertySources();
-      var wrapper = new PropertySource.StubPropertySource("import of holdfast:shop");
-      return beans -> sources.replace(wrapper.getName(), wrapper);
+      return beans ->
+          sources.stream()
+              .map(PropertySource::getName)
+              .filter(name -> name.endsWith("import of holdfast:shop"))
+              .forEach(name -> sources.replace(name, new PropertySource.StubPropertySource(name)));
     }
   }
 
   @Test
-  void shouldWarnIfALibraryWrapsTheImport() throws Exception {
+  void shouldFailIfAWrapperKeepsAMandatoryImportFromBeingRead() throws Exception {
     String imported = "spring.config.import=holdfast:shop";
     try (var log = new CapturedLog();
         var node = HoldfastNode.builder().memory().listen(0).start()) {
@@ -88,7 +92,13 @@ class ConfigImportTest {
         assertEquals("2", context.getEnvironment().getProperty("size"));
         assertEquals(1, log.count("Bucket 'shop' is not followed"));
       }
-      Applications.start(Wrapping.class, Applications.MEMORY, imported).close();
+      var failure =
+          assertThrows(
+              RuntimeException.class,
+              () -> Applications.start(Wrapping.class, Applications.MEMORY, imported));
+      assertTrue(failure.toString().contains("Cannot import holdfast:shop"), failure::toString);
+      Applications.start(Wrapping.class, Applications.MEMORY, imported.replace("=", "=optional:"))
+          .close();
       assertEquals(1, log.count("Bucket 'shop' is not read at all"));
     }
   }
@@ -180,10 +190,10 @@ class ConfigImportTest {
       try (var context = Applications.start(Rebinding.class, properties)) {
         assertEquals(587, context.getBean(Mail.class).getPort());
       }
-      try (var withoutCopy = Applications.start(Rebinding.class, properties[0], properties[1])) {
-        assertEquals(0, withoutCopy.getBean(Mail.class).getPort());
-        assertEquals("ciao", withoutCopy.getEnvironment().getProperty("greeting"));
-      }
+      // The bucket keeps no history either.
+      assertThrows(
+          RuntimeException.class,
+          () -> Applications.start(Rebinding.class, properties[0], properties[1]));
     }
   }
 

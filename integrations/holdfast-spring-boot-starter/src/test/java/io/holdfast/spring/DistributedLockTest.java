@@ -116,7 +116,9 @@ class DistributedLockTest {
 
   @BeforeAll
   static void start() {
-    context = Applications.start(Shop.class, Applications.MEMORY, "holdfast.lease-ttl=3s");
+    context =
+        Applications.start(
+            Shop.class, Applications.MEMORY, Applications.NO_PREFIX, "holdfast.lease-ttl=3s");
     orders = context.getBean(Orders.class);
     locks = context.getBean(Locks.class);
   }

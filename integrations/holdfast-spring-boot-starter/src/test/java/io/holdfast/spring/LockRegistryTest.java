@@ -31,7 +31,8 @@ class LockRegistryTest {
 
   @BeforeAll
   static void start() {
-    context = Applications.start(Applications.Empty.class, Applications.MEMORY);
+    context =
+        Applications.start(Applications.Empty.class, Applications.MEMORY, Applications.NO_PREFIX);
     registry = context.getBean(LockRegistry.class);
     locks = context.getBean(Locks.class);
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
-import io.holdfast.testkit.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,11 +16,15 @@ import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
@@ -32,7 +35,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @Tag("extended")
 class NamespaceTest {
   private static final String OWN = "holdfast.integrations.namespace=${spring.application.name}";
-  private static final String WARNING = "Application 'orders' holds lock";
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
   private final List<LockRegistryLeaderInitiator> initiators = new ArrayList<>();
@@ -95,50 +97,54 @@ class NamespaceTest {
   }
 
   @Test
-  void shouldWarnOnceWhenTwoApplicationsUseTheSameLockRegistryKeys() throws Exception {
+  void shouldRequireANamespaceAtTheFirstUse() {
     var orders = start("orders");
-    var secondOrders = start("orders");
-    var billing = start("billing");
-    try (var log = new LogText()) {
-      for (String key : List.of("a", "b")) {
-        assertTrue(tryLock(orders, key));
-        assertFalse(tryLock(secondOrders, key));
-        assertFalse(tryLock(billing, key));
-      }
 
-      Applications.await("the warning", () -> log.lines(WARNING) > 0);
-      assertEquals(List.of("a", "b"), orders.getBean(Locks.class).names());
-      assertEquals(1, log.lines(WARNING));
-      assertEquals(1, log.lines("which application 'billing' also uses"));
-      List.of("a", "b").forEach(key -> orders.getBean(LockRegistry.class).obtain(key).unlock());
+    for (Executable use :
+        List.<Executable>of(() -> cleanup(orders, Duration.ZERO), () -> tryLock(orders, "a"))) {
+      String message = assertThrows(IllegalStateException.class, use).getMessage();
+      assertTrue(message.contains("set it empty (holdfast.integrations.namespace=)"), message);
     }
   }
 
-  @Test
-  void shouldWarnWhenAnotherApplicationRunsATaskOfTheSameName() throws Exception {
-    var running = cleanup(start("orders"), Duration.ZERO).orElseThrow();
-    var billing = start("billing");
-    try (var log = new LogText()) {
-      assertTrue(cleanup(billing, Duration.ZERO).isEmpty());
+  @EnableSchedulerLock(defaultLockAtMostFor = "1m")
+  static class WithShedLock {}
 
-      Applications.await("the warning", () -> log.lines(WARNING + " 'cleanup'") == 1);
-    }
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRequireANamespaceAtStartUpIfShedLockIsEnabled(boolean lazy) {
+    var failure =
+        assertThrows(
+            RuntimeException.class,
+            () ->
+                Applications.start(
+                    WithShedLock.class,
+                    Applications.url(node),
+                    "spring.main.lazy-initialization=" + lazy));
+
+    assertTrue(failure.getMessage().contains("need the property holdfast.integrations.namespace"));
+  }
+
+  @Test
+  void shouldKeepThePlainNamesWithAnEmptyNamespace() throws Exception {
+    var web = start("web", "holdfast.integrations.namespace=");
+    var running = cleanup(web, Duration.ZERO).orElseThrow();
+
+    assertTrue(
+        cleanup(start("worker", "holdfast.integrations.namespace="), Duration.ZERO).isEmpty());
+    assertEquals(List.of("cleanup"), web.getBean(Locks.class).names());
     running.unlock();
   }
 
-  @Test
-  void shouldWarnWhenAnotherApplicationsFinishedTaskStillHoldsTheLock() {
-    cleanup(start("orders"), Duration.ofMinutes(5)).orElseThrow().unlock();
-    var sharing = start("reports", "holdfast.integrations.namespace=");
-    var billing = start("billing");
-    try (var log = new LogText()) {
-      assertTrue(cleanup(sharing, Duration.ZERO).isEmpty());
-      assertEquals(0, log.lines(WARNING));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLetOnlyTheLeaseProtectATaskIfAsked(boolean takeover) throws Exception {
+    var orders =
+        start("orders", OWN, "holdfast.integrations.shedlock-takeover-after-lease=" + takeover);
+    var running = cleanup(orders, Duration.ZERO).orElseThrow();
 
-      assertTrue(cleanup(billing, Duration.ZERO).isEmpty());
-      assertTrue(cleanup(billing, Duration.ZERO).isEmpty());
-      assertEquals(1, log.lines(WARNING));
-    }
+    assertEquals(takeover, node.store().bucket("locks").get("shedlock.orders/cleanup").isEmpty());
+    running.unlock();
   }
 
   @Test

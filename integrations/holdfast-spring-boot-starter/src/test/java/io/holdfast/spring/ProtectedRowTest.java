@@ -263,10 +263,12 @@ class ProtectedRowTest {
   }
 
   @Test
-  void shouldReleaseWhenAMonoIsCancelled() throws Exception {
-    var subscription = bank.reactive(Mono.never()).subscribe();
+  void shouldReleaseWhenACancelledMonoHasEnded() throws Exception {
+    var work = new CompletableFuture<String>();
+    var subscription = bank.reactive(Mono.fromFuture(work)).subscribe();
     Applications.await("the hold", () -> locks.holderAsync("mono").join().isPresent());
     subscription.dispose();
+    work.complete("first");
     assertEquals("next", bank.reactive(Mono.just("next")).block());
   }
 }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -120,7 +121,7 @@ class SettingStatusTest {
   record Login(String password) implements Validator {
     @Override
     public boolean supports(Class<?> type) {
-      return type == Login.class;
+      return false; // Spring Boot never asks a record.
     }
 
     @Override
@@ -364,6 +365,23 @@ class SettingStatusTest {
         LONG,
         "the failed beans " + expected,
         () -> InstanceReports.failedBeans(node.store(), "shop").equals(expected));
+  }
+
+  @ConfigurationProperties("topic")
+  static class Topic extends Queue {}
+
+  @EnableConfigurationProperties(Topic.class)
+  static class RefreshingTwo extends Refreshing {}
+
+  @Test
+  void shouldRefreshTheOtherBeansAfterOneFails() throws Exception {
+    try (var context = start(RefreshingTwo.class)) {
+      writer.edit().put("queue.size", 0).put("topic.size", 0).commit();
+
+      awaitFailedBeans(
+          Stream.of(context.getBeanNamesForType(Queue.class)).sorted().toArray(String[]::new));
+      assertEquals(2, context.getBeanNamesForType(Queue.class).length);
+    }
   }
 
   @ParameterizedTest

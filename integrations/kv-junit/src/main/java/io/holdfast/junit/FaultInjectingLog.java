@@ -32,10 +32,10 @@ final class FaultInjectingLog implements CommandLog {
   private final AtomicLong duplicates = new AtomicLong();
   private volatile boolean closed;
 
-  /** A fault applied to one write; returns the outcome that the caller sees. */
+  /** A fault applied to one write or keep-alive; returns the outcome that the caller sees. */
   @FunctionalInterface
   private interface Fault {
-    CompletableFuture<Outcome> apply(Command.Write write);
+    CompletableFuture<Outcome> apply(Command write);
   }
 
   /** Creates a connection to {@code log}; {@code network} schedules delayed writes. */
@@ -65,14 +65,14 @@ final class FaultInjectingLog implements CommandLog {
     next(bucket)
         .add(
             write -> {
-              Command.Write numbered = numbered(write);
+              Command numbered = numbered(write);
               submitLater(later, numbered);
               return log.submit(numbered);
             });
   }
 
   /** Submits a write after a delay and discards the reply. */
-  private void submitLater(Duration time, Command.Write write) {
+  private void submitLater(Duration time, Command write) {
     network.schedule(
         time,
         () -> {
@@ -86,7 +86,10 @@ final class FaultInjectingLog implements CommandLog {
   }
 
   /** Adds a request ID for deduplication, as Holdfast's clients do. */
-  private Command.Write numbered(Command.Write write) {
+  private Command numbered(Command command) {
+    if (!(command instanceof Command.Write write)) {
+      return command;
+    }
     var id = new MessageId.Request(client, duplicates.incrementAndGet(), 0);
     return new Command.Write(
         write.bucket(), write.conditions(), write.operations(), id, write.notAfter());
@@ -104,13 +107,13 @@ final class FaultInjectingLog implements CommandLog {
     if (closed) {
       return refused();
     }
+    Fault fault = null;
     if (command instanceof Command.Write write) {
-      Fault fault = next(write.bucket()).poll();
-      if (fault != null) {
-        return fault.apply(write);
-      }
+      fault = next(write.bucket()).poll();
+    } else if (command instanceof Command.KeepAlive keepAlive) {
+      fault = next(keepAlive.bucket()).poll();
     }
-    return log.submit(command);
+    return fault == null ? log.submit(command) : fault.apply(command);
   }
 
   @Override

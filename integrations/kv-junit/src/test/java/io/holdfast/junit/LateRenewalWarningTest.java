@@ -4,25 +4,26 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.Lease;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.LogText;
-import io.holdfast.testkit.simulation.ClientScheduler;
+import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.testkit.simulation.SimulatedWorld;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 
 /** Runs in this module because the tests of kv-locks turn warnings off. */
 class LateRenewalWarningTest {
-  private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ClientScheduler client = time.client("client");
+  private final SimulatedWorld world = SimulatedWorld.of(1);
+  private final VirtualScheduler time = world.time();
+  private final SimulatedClient client = world.client("client");
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
   @Test
   void shouldLogOneWarningWhenManyLeasesAreLateAtOnce() {
-    var leases = Leases.on(InMemoryStore.open(time), LocksOptions.on(client).meters(meters));
+    var leases = Leases.on(client.store(), LocksOptions.on(client.scheduler()).meters(meters));
     for (int i = 0; i < 100; i++) {
       var unused = leases.grantAsync(ofSeconds(10)).thenAccept(Lease::keepAlive);
     }
@@ -42,9 +43,9 @@ class LateRenewalWarningTest {
   }
 
   private void delayRenewals() {
-    client.pause();
-    time.advance(ofSeconds(7));
-    client.resume();
-    time.advance(ofSeconds(1));
+    client.disconnect();
+    time.advance(ofSeconds(6));
+    client.reconnect();
+    time.advance(ofSeconds(6));
   }
 }

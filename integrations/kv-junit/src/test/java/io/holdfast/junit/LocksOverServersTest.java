@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class LocksOverServersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  /** Outlasts many elections, and is renewed every seven seconds. */
+  /** Outlasts many elections, and is renewed every two seconds. */
   private static final Duration TTL = Duration.ofSeconds(20);
 
   @Test
@@ -53,14 +53,14 @@ class LocksOverServersTest {
     }
   }
 
-  /** The revision of the last renewal. */
+  /** The time of the last renewal. */
   private static long renewed(KeyValueStore store) throws Exception {
     return Eventually.once(
         LONG,
         UnavailableException.class,
         () ->
             store.bucket("locks").entries("lease.*").items().stream()
-                .mapToLong(Entry::revision)
+                .mapToLong(Entry::renewedEpochNanos)
                 .max()
                 .orElseThrow());
   }

@@ -4,16 +4,11 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.Closing;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.hold.ClosingClient;
-import io.holdfast.locks.internal.hold.HoldWork;
-import io.holdfast.locks.internal.namespace.NameCollisions;
-import io.holdfast.locks.internal.namespace.Namespace;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -31,12 +26,8 @@ import net.javacrumbs.shedlock.support.LockException;
  *   <li><b>{@code lockAtLeastFor}</b>: no other task gets the lock during this time, even if the
  *       holder finishes early or crashes. The store enforces it on its own clock.
  *   <li><b>{@code lockAtMostFor}</b>: a task that runs longer loses the lock, and another task may
- *       start. The holder's process enforces it on its monotonic clock.
- *   <li>In between, the lock is held until the task ends or its process fails to renew its lease
- *       for {@link LocksOptions#leaseTtl} (10 seconds by default) because it crashed, hung or lost
- *       its connection. A crashed process's lock is thus freed long before {@code lockAtMostFor}. A
- *       disconnected task may still be running; if that is harmful, use {@link #currentToken} or
- *       set {@code lockAtLeastFor} to the task's maximum duration.
+ *       start. Until then the lock stays taken even if its process crashes or is disconnected,
+ *       unless you choose {@link ShedLockOptions#takeoverAfterLease}.
  * </ul>
  *
  * <p>Wall clocks are not used, so clock skew is harmless. Unlocking a lost lock does not affect its
@@ -48,19 +39,16 @@ import net.javacrumbs.shedlock.support.LockException;
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private final Locks locks;
-  private final Namespace namespace;
-  private final NameCollisions collisions;
-  private final MinimumHoldTimes minimumHoldTimes;
-  private final Scheduler scheduler;
+  private final ShedLockOptions tasks;
+  private final TaskHold.Context context;
   private final Runnable afterClose;
 
   private HoldfastLockProvider(
-      KeyValueStore store, LocksOptions options, Namespace namespace, Runnable afterClose) {
-    this.namespace = namespace;
-    this.collisions = new NameCollisions(store, options);
+      KeyValueStore store, LocksOptions options, ShedLockOptions tasks, Runnable afterClose) {
+    this.tasks = tasks;
     this.locks = Locks.on(store, options);
-    this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket(), collisions);
-    this.scheduler = options.scheduler();
+    var keys = new TaskKeys(store, options.bucket());
+    this.context = new TaskHold.Context(keys, options, tasks.isTakeoverAfterLease());
     this.afterClose = afterClose;
   }
 
@@ -71,12 +59,21 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * @return the provider
    */
   public static HoldfastLockProvider on(KeyValueStore store) {
+    return on(store, ShedLockOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a provider with its own threads.
+   *
+   * @param store the store that holds the locks
+   * @param tasks the options for ShedLock's tasks
+   * @return the provider
+   */
+  public static HoldfastLockProvider on(KeyValueStore store, ShedLockOptions tasks) {
     var threads = ThreadScheduler.create("holdfast-shedlock");
     return Closing.onFailure(
         threads::close,
-        () ->
-            new HoldfastLockProvider(
-                store, LocksOptions.on(threads), Namespace.NONE, threads::close));
+        () -> new HoldfastLockProvider(store, LocksOptions.on(threads), tasks, threads::close));
   }
 
   /**
@@ -87,24 +84,33 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * @return the provider
    */
   public static HoldfastLockProvider on(KeyValueStore store, LocksOptions options) {
-    return new HoldfastLockProvider(store, options, Namespace.NONE, () -> {});
+    return on(store, options, ShedLockOptions.DEFAULT);
   }
 
   /**
-   * Creates a provider whose task names do not collide with those of other applications. The lock
-   * of a task is the mutex {@code namespace/name}, so all instances of the application must use the
-   * same namespace.
+   * Creates a provider on the caller's scheduler.
+   *
+   * @param store the store that holds the locks
+   * @param options the lock options, including the scheduler
+   * @param tasks the options for ShedLock's tasks
+   * @return the provider
+   */
+  public static HoldfastLockProvider on(
+      KeyValueStore store, LocksOptions options, ShedLockOptions tasks) {
+    return new HoldfastLockProvider(store, options, tasks, () -> {});
+  }
+
+  /**
+   * Creates a provider with a {@linkplain ShedLockOptions#namespace(String) namespace}.
    *
    * @param store the store that holds the locks
    * @param options the lock options, including the scheduler
    * @param namespace usually the application's name; empty for none
    * @return the provider
-   * @throws io.holdfast.kv.InvalidArgumentException unless the namespace has at most 64 letters,
-   *     digits, spaces and the characters {@code _ . : -}
    */
   public static HoldfastLockProvider on(
       KeyValueStore store, LocksOptions options, String namespace) {
-    return new HoldfastLockProvider(store, options, new Namespace(namespace), () -> {});
+    return on(store, options, ShedLockOptions.DEFAULT.namespace(namespace));
   }
 
   /**
@@ -135,18 +141,23 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * @param configuration the lock's name and durations
    * @return the lock, or empty if it is taken
    * @throws LockException if the store is unreachable or rejects the request, in which case the
-   *     task does not run; after a lost reply, it may stay blocked for {@code lockAtLeastFor}
+   *     task does not run
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     try {
-      String name = namespace.lockName(configuration.getName());
-      var held = locks.mutex(name).tryAcquire();
+      var held = locks.mutex(tasks.lockName(configuration.getName())).tryAcquire();
       if (held.isEmpty()) {
-        collisions.checkHolder(name);
         return Optional.empty();
       }
-      return begin(held.get(), configuration);
+      var hold =
+          TaskHold.begin(
+              context,
+              held.get(),
+              configuration.getLockAtMostFor(),
+              configuration.getLockAtLeastFor());
+      hold.ifPresent(ThreadTasks::add);
+      return hold.map(TaskLock::new);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LockException(
@@ -157,29 +168,10 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
     }
   }
 
-  private Optional<SimpleLock> begin(MutexHandle held, LockConfiguration configuration)
-      throws InterruptedException {
-    boolean begun = false;
-    try {
-      if (!minimumHoldTimes.begin(held, configuration.getLockAtLeastFor())) {
-        return Optional.empty();
-      }
-      HoldWork.of(held).begin();
-      var hold = new TaskHold(held, minimumHoldTimes, scheduler, configuration.getLockAtMostFor());
-      ThreadTasks.add(hold);
-      begun = true;
-      return Optional.of(new TaskLock(hold));
-    } finally {
-      if (!begun) {
-        held.close();
-      }
-    }
-  }
-
   /**
    * Shuts down gracefully: fails new calls of {@link #lock}, renews the locks of running tasks
    * until they end, and closes the provider. A task that does not end in time keeps its lock until
-   * it ends or its lease expires.
+   * it ends or reaches {@code lockAtMostFor}.
    *
    * <p>Do not call it on the only thread of the scheduler, which could then renew no lock.
    *
@@ -198,12 +190,12 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
 
   /**
    * Stops renewing the locks, and waits at most {@link LocksOptions#closeTimeout} for running
-   * tasks. Each lock stays taken until its task ends or its lease expires, except that the locks
-   * that the calling thread took are released. Idempotent.
+   * tasks. Each lock stays taken until its task ends or reaches {@code lockAtMostFor}, except that
+   * the locks that the calling thread took are released. Idempotent.
    */
   @Override
   public void close() {
-    ThreadTasks.forEach(hold -> hold.releaseOnClose(minimumHoldTimes));
+    ThreadTasks.forEach(hold -> hold.releaseOnClose(context));
     locks.close();
     afterClose.run();
   }

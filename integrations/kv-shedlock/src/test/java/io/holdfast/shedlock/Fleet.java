@@ -37,13 +37,13 @@ final class Fleet {
     final LocksOptions options;
     final HoldfastLockProvider provider;
 
-    private Instance(KeyValueStore reached, long number) {
+    private Instance(KeyValueStore reached, ShedLockOptions tasks, long number) {
       life = time.client("process-" + number);
       options =
           LocksOptions.on(new AtOnce(life))
               .leaseTtl(LEASE_TTL)
               .random(new SplittableRandom(number));
-      provider = HoldfastLockProvider.on(reached, options);
+      provider = HoldfastLockProvider.on(reached, options, tasks);
     }
 
     /** Tries to begin the task. */
@@ -73,7 +73,12 @@ final class Fleet {
 
   /** Returns a process that uses {@code reached} as its store. */
   Instance instance(KeyValueStore reached) {
-    return new Instance(reached, ++processes);
+    return new Instance(reached, ShedLockOptions.DEFAULT, ++processes);
+  }
+
+  /** Returns a process whose tasks are unlocked when its lease expires. */
+  Instance takenOver() {
+    return new Instance(store, ShedLockOptions.DEFAULT.takeoverAfterLease(), ++processes);
   }
 
   /** Returns a request like ShedLock's. Its time of day is wrong, which must not matter. */

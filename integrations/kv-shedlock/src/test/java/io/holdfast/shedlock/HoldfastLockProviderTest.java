@@ -24,6 +24,7 @@ class HoldfastLockProviderTest {
 
   private final Fleet fleet = new Fleet();
   private final Fleet.Instance alice = fleet.instance();
+  private final Fleet.Instance leased = fleet.takenOver();
   private final Fleet.Instance bob = fleet.instance();
 
   private static SimpleLock begun(Fleet.Instance instance, Duration atMost, Duration atLeast) {
@@ -102,12 +103,12 @@ class HoldfastLockProviderTest {
 
   @Test
   void shouldIgnoreTheUnlockOfAPausedProcessThatLostItsLock() {
-    var late = begun(alice, HOUR, NONE);
-    alice.life.pause();
+    var late = begun(leased, HOUR, NONE);
+    leased.life.pause();
     fleet.time.advance(Fleet.LEASE_TTL.plus(SOON));
     begun(bob, HOUR, NONE);
 
-    alice.life.resume();
+    leased.life.resume();
     late.unlock();
     fleet.time.advance(SOON);
 
@@ -115,9 +116,9 @@ class HoldfastLockProviderTest {
   }
 
   @Test
-  void shouldFreeTheLockOfADeadProcessWhenItsLeaseExpires() {
-    begun(alice, HOUR, NONE);
-    alice.life.kill();
+  void shouldFreeTheLockOfADeadProcessWithItsLeaseIfAsked() {
+    begun(leased, HOUR, NONE);
+    leased.life.kill();
 
     fleet.time.advance(Fleet.LEASE_TTL.plus(SOON));
 
@@ -178,8 +179,8 @@ class HoldfastLockProviderTest {
   /** Nobody has unlocked it, and the lease ends long before. */
   @Test
   void shouldHonorTheMinimumLockDurationAfterTheProcessDies() {
-    begun(alice, HOUR, MINUTE);
-    alice.life.kill();
+    begun(leased, HOUR, MINUTE);
+    leased.life.kill();
 
     fleet.time.advance(MINUTE.minusMillis(1));
     assertFalse(bob.mayBegin());
@@ -191,8 +192,8 @@ class HoldfastLockProviderTest {
   @Test
   @Tag("extended")
   void shouldHonorTheMinimumLockDurationAfterTheProviderCloses() {
-    begun(alice, HOUR, MINUTE);
-    alice.provider.close();
+    begun(leased, HOUR, MINUTE);
+    leased.provider.close();
 
     fleet.time.advance(MINUTE.minusMillis(1));
     assertFalse(bob.mayBegin());
@@ -242,13 +243,13 @@ class HoldfastLockProviderTest {
 
   @Test
   void shouldNotExtendALockThatWasLost() {
-    var timeUp = begun(alice, MINUTE, NONE);
+    var timeUp = begun(leased, MINUTE, NONE);
     fleet.time.advance(MINUTE);
     assertTrue(timeUp.extend(HOUR, MINUTE).isEmpty());
     timeUp.unlock();
 
-    var silent = begun(alice, HOUR, NONE);
-    alice.life.pause();
+    var silent = begun(leased, HOUR, NONE);
+    leased.life.pause();
     fleet.time.advance(Fleet.LEASE_TTL.plus(SOON));
     assertTrue(silent.extend(HOUR, MINUTE).isEmpty());
 
@@ -285,6 +286,34 @@ class HoldfastLockProviderTest {
     var lock = begun(alice, HOUR, NONE);
     assertThrows(IllegalArgumentException.class, () -> lock.extend(SOON, HOUR));
     lock.unlock();
+    assertTrue(bob.mayBegin());
+  }
+
+  @Test
+  void shouldKeepTheLockOfADeadProcessUntilTheMaximumLockDuration() {
+    begun(alice, HOUR, NONE);
+    alice.life.kill();
+
+    fleet.time.advance(HOUR.minus(SOON));
+    assertFalse(bob.mayBegin());
+    assertFalse(leased.mayBegin());
+    fleet.time.advance(SOON.plus(SOON));
+
+    assertTrue(bob.mayBegin());
+  }
+
+  @Test
+  void shouldExtendAndUnlockAfterTheLeaseWasLost() {
+    var lock = begun(alice, MINUTE, NONE);
+    alice.life.pause();
+    fleet.time.advance(Fleet.LEASE_TTL.plus(SOON));
+    alice.life.resume();
+
+    var extended = lock.extend(HOUR, NONE).orElseThrow();
+    fleet.time.advance(MINUTE);
+    assertFalse(bob.mayBegin());
+    extended.unlock();
+
     assertTrue(bob.mayBegin());
   }
 }

@@ -1,17 +1,26 @@
 package io.holdfast.shedlock;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Consistency;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Transaction;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.internal.ForwardingBucket;
 import io.holdfast.testkit.internal.ForwardingStore;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -75,6 +84,70 @@ class UnreachableStoreTest {
     var instance = fleet.instance(opening(2));
 
     assertThrows(LockException.class, () -> instance.begin(MINUTE, MINUTE));
+
+    assertTrue(fleet.instance().mayBegin());
+  }
+
+  /** Returns a store whose requests for task keys are applied, or not, and then fail. */
+  private KeyValueStore failing(AtomicBoolean down, boolean applied) {
+    return new ForwardingStore(
+        fleet.store,
+        bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public CompletionStage<Long> createAsync(
+                  String key, Bytes value, WriteOptions options) {
+                return send(key, () -> super.createAsync(key, value, options));
+              }
+
+              @Override
+              public CompletionStage<Optional<Entry>> getAsync(
+                  String key, Consistency consistency) {
+                return send(key, () -> super.getAsync(key, consistency));
+              }
+
+              @Override
+              public CompletionStage<Transaction.Result> commitAsync(Transaction write) {
+                return send(write.operations().get(0).key(), () -> super.commitAsync(write));
+              }
+
+              private <T> CompletionStage<T> send(
+                  String key, Supplier<CompletionStage<T>> request) {
+                if (!down.get() || !key.startsWith("shedlock.")) {
+                  return request.get();
+                }
+                CompletionStage<?> sent = applied ? request.get() : CompletableFuture.allOf();
+                return sent.thenCompose(
+                    reply -> CompletableFuture.failedStage(new UnavailableException("no reply")));
+              }
+            });
+  }
+
+  @Test
+  void shouldRetryAnUnlockInTheBackground() {
+    var down = new AtomicBoolean();
+    var lock = fleet.instance(failing(down, false)).begin(Duration.ofHours(1), Duration.ZERO);
+
+    down.set(true);
+    lock.orElseThrow().unlock();
+    fleet.time.advance(MINUTE);
+    assertFalse(fleet.instance().mayBegin());
+    down.set(false);
+    fleet.time.advance(TIMEOUT);
+
+    assertTrue(fleet.instance().mayBegin());
+  }
+
+  @Test
+  void shouldRemoveTheKeyOfATaskThatDidNotStart() {
+    var down = new AtomicBoolean();
+    var instance = fleet.instance(failing(down, true));
+    assertTrue(instance.mayBegin());
+
+    down.set(true);
+    assertThrows(LockException.class, () -> instance.begin(Duration.ofHours(1), MINUTE));
+    down.set(false);
+    fleet.time.advance(TIMEOUT);
 
     assertTrue(fleet.instance().mayBegin());
   }

@@ -2,7 +2,9 @@ package io.holdfast.cli.agent;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Names;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,7 @@ final class Agent implements StreamService, AutoCloseable {
   private final Loop loop;
   private final Clients clients;
   private final TimedHolds holds;
+  private final Predicate<String> served;
   private final Clock clock;
   private final Duration heartbeatInterval;
   private final Set<HoldStream> streams = new HashSet<>();
@@ -64,7 +68,9 @@ final class Agent implements StreamService, AutoCloseable {
   private int waiting;
   private boolean stopping;
 
-  Agent(KeyValueStore store, LocksOptions options) {
+  /** Creates an agent that serves the settings of the buckets that {@code served} accepts. */
+  Agent(KeyValueStore store, LocksOptions options, Predicate<String> served) {
+    this.served = served;
     this.loop = new Loop(options.scheduler());
     this.clients = new Clients(store, options, loop);
     this.holds = new TimedHolds(clients, loop, this::checkDrained);
@@ -221,6 +227,11 @@ final class Agent implements StreamService, AutoCloseable {
   }
 
   private LongPoll.Topic settings(Exchange exchange, String bucket) {
+    if (!served.test(Names.checkBucket(bucket))) {
+      throw new UnauthorisedException(
+          "this agent does not serve the settings of bucket '%1$s': start it with --settings %1$s"
+              .formatted(bucket));
+    }
     var view = clients.views.borrow(bucket);
     exchange.onClose(view::giveBack);
     return Topics.settings(view.client, clients.store, bucket);

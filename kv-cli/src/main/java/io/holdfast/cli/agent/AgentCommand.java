@@ -9,6 +9,7 @@ import io.holdfast.cli.support.HeapMonitor;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.Names;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
@@ -19,9 +20,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,6 +75,14 @@ public final class AgentCommand implements Callable<Integer> {
       description = "Bucket for locks and semaphores (default: ${DEFAULT-VALUE}).")
   private String bucket = Locks.BUCKET;
 
+  @Option(
+      names = "--settings",
+      paramLabel = "BUCKET",
+      split = ",",
+      description =
+          "Serve the settings of this bucket to every local process; may be repeated (default: none if the agent has a login, otherwise all).")
+  private List<String> settings = List.of();
+
   @Option(names = "--json", description = "Print the address as JSON.")
   private boolean json;
 
@@ -79,6 +90,10 @@ public final class AgentCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Limits.check("--ttl", ttl, Duration.ofMillis(100), Duration.ofDays(1));
     ListenAddress address = address();
+    settings.forEach(Names::checkBucket);
+    // Without a login, a caller could read the same from the server itself.
+    Predicate<String> served =
+        settings.isEmpty() && !client.hasLogin() ? any -> true : settings::contains;
     var signalled = new CompletableFuture<Void>();
     var stopped = new CompletableFuture<Void>();
     try (var scheduler = ThreadScheduler.create("holdfast-agent")) {
@@ -88,7 +103,7 @@ public final class AgentCommand implements Callable<Integer> {
               .bucket(bucket)
               .leaseTtl(ttl);
       try (var store = client.connectInBackground(scheduler);
-          var agent = new Agent(store, options)) {
+          var agent = new Agent(store, options, served)) {
         Runnable stop =
             () -> {
               signalled.complete(null);

@@ -13,10 +13,10 @@ import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -105,8 +105,8 @@ final class Topics {
 
   private static Map<String, Object> values(ConfigView view, String bucket) {
     ConfigSnapshot snapshot = view.snapshot();
-    var values = new TreeMap<String, String>();
-    snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
+    var values = new LinkedHashMap<String, String>();
+    snapshot.orderedKeys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
     return Fields.of("name", bucket)
         .and("current", view.state() == ConfigView.State.CURRENT)
         .and("values", values);

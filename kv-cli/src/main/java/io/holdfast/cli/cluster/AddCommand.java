@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         "Add a node to the cluster and print its join token. "
             + "Exits with 1 if it exists; 'cluster heal' replaces a lost token.",
     footer = {
-      "%nStart the node on an empty directory with 'holdfast server --node NODE --join"
+      "%nStart the node on an empty directory with 'holdfast server --data DIR --node NODE --join"
           + " TOKEN'. It catches up from the leader before it can vote. A two-node cluster"
           + " tolerates no failure, so grow from one node to three."
     })

@@ -28,11 +28,16 @@ abstract class AdminCommand<T> implements Callable<Integer> {
   @Override
   public final Integer call() throws Exception {
     try (var scheduler = ThreadScheduler.create("holdfast-client");
-        var cluster = client.cluster(scheduler)) {
+        var cluster = connect(client, scheduler)) {
       T outcome = await(cluster);
       print(outcome, spec.commandLine().getOut());
       return exitCode(outcome, cluster, spec.commandLine().getErr());
     }
+  }
+
+  RemoteCluster connect(ClientOptions options, ThreadScheduler scheduler)
+      throws InterruptedException {
+    return options.cluster(scheduler);
   }
 
   /** Sends the request and waits for its result. */

@@ -1,5 +1,6 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
@@ -18,6 +19,7 @@ import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -48,6 +50,12 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   private boolean check;
 
   private CompletionStage<List<String>> stores = CompletableFuture.completedFuture(List.of());
+
+  @Override
+  RemoteCluster connect(ClientOptions options, ThreadScheduler scheduler)
+      throws InterruptedException {
+    return options.anyCluster(scheduler);
+  }
 
   @Override
   ClusterStatus await(RemoteCluster cluster) throws InterruptedException {

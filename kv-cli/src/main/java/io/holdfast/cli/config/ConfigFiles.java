@@ -2,6 +2,7 @@ package io.holdfast.cli.config;
 
 import io.holdfast.cli.support.SecretText;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.SecretFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermission;
 
 /** Reads configuration files and resolves the paths in them. */
 final class ConfigFiles {
+  private static final int MAX_PATH_LENGTH = 4096;
 
   private ConfigFiles() {}
 
@@ -32,6 +34,11 @@ final class ConfigFiles {
 
   /** Resolves {@code name} against the directory that contains {@code file}. */
   static Path resolveSibling(Path file, String name) {
+    if (name.length() > MAX_PATH_LENGTH) {
+      throw new InvalidArgumentException(
+          "'%s' is not a valid path: it has more than %s characters"
+              .formatted(Excerpt.of(name), MAX_PATH_LENGTH));
+    }
     Path parent = file.getParent();
     try {
       return parent == null ? Path.of(name) : parent.resolve(name);

@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,32 +21,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigParser {
   private static final int MAX_DEPTH = 16;
+  private static final int MAX_KEY_LENGTH = 256;
+  private static final int MAX_KEYS = 10_000;
   private static final String INCLUDE = "include";
 
   private final Path file;
-  private final String text;
+  private final ConfigScanner in;
   private final UnaryOperator<@Nullable String> environment;
-  private final Collection<Path> opened;
+  private final ConfigSize size;
   private final int depth;
 
   /** The open sections, innermost first, including those of the including files. */
   private final Deque<Node.Section> scopes;
 
-  private int at;
-  private int line = 1;
   private int nesting;
 
   private ConfigParser(
       Path file,
       String text,
       UnaryOperator<@Nullable String> environment,
-      Collection<Path> opened,
+      ConfigSize size,
       int depth,
       Deque<Node.Section> scopes) {
-    this.opened = opened;
+    this.size = size;
     this.scopes = scopes;
     this.file = file;
-    this.text = text;
+    this.in = new ConfigScanner(file, text);
     this.environment = environment;
     this.depth = depth;
   }
@@ -63,28 +62,37 @@ final class ConfigParser {
   static Node.Section read(
       Path file, UnaryOperator<@Nullable String> environment, Collection<Path> opened)
       throws IOException {
-    return read(file, environment, opened, 0, new ArrayDeque<>());
+    return read(
+        file,
+        new SourceLocation(file, 1),
+        environment,
+        new ConfigSize(opened),
+        0,
+        new ArrayDeque<>());
   }
 
   private static Node.Section read(
       Path file,
+      SourceLocation includedAt,
       UnaryOperator<@Nullable String> environment,
-      Collection<Path> opened,
+      ConfigSize size,
       int depth,
       Deque<Node.Section> scopes)
       throws IOException {
-    opened.add(file);
-    return new ConfigParser(file, ConfigFiles.read(file), environment, opened, depth, scopes).all();
+    size.addFile(file, includedAt);
+    String text = ConfigFiles.read(file);
+    size.addText(text, includedAt);
+    return new ConfigParser(file, text, environment, size, depth, scopes).all();
   }
 
   private Node.Section all() throws IOException {
-    skipBlank();
-    SourceLocation begin = here();
-    if (peek() == '{') {
+    in.skipBlank();
+    SourceLocation begin = in.here();
+    if (in.peek() == '{') {
       Node.Section whole = section();
-      skipBlank();
-      if (!atEnd()) {
-        throw here().error("unexpected text after the final '}': remove it");
+      in.skipBlank();
+      if (!in.atEnd()) {
+        throw in.here().error("unexpected text after the final '}': remove it");
       }
       return whole;
     }
@@ -92,9 +100,9 @@ final class ConfigParser {
   }
 
   private Node.Section section() throws IOException {
-    SourceLocation begin = here();
+    SourceLocation begin = in.here();
     deeper(begin);
-    at++;
+    in.skip();
     Node.Section section = entries(begin, true);
     nesting--;
     return section;
@@ -111,18 +119,18 @@ final class ConfigParser {
     var section = new Node.Section(begin, new LinkedHashMap<>(), new HashSet<>());
     scopes.push(section);
     while (true) {
-      skipBlank();
-      if (atEnd()) {
+      in.skipBlank();
+      if (in.atEnd()) {
         if (braced) {
           throw begin.error("unclosed '{': add a matching '}'");
         }
         return scopes.pop();
       }
-      if (peek() == '}') {
+      if (in.peek() == '}') {
         if (!braced) {
-          throw here().error("unmatched '}': remove it");
+          throw in.here().error("unmatched '}': remove it");
         }
-        at++;
+        in.skip();
         return scopes.pop();
       }
       entry(section.entries());
@@ -130,20 +138,23 @@ final class ConfigParser {
   }
 
   private void entry(Map<String, Node> entries) throws IOException {
-    SourceLocation where = here();
-    boolean bare = peek() != '"' && peek() != '\'';
-    String key = key();
+    SourceLocation where = in.here();
+    boolean bare = in.peek() != '"' && in.peek() != '\'';
+    String key = in.key();
+    if (key.length() > MAX_KEY_LENGTH) {
+      throw where.error("a key can have at most " + MAX_KEY_LENGTH + " characters: shorten it");
+    }
     if (bare && key.equals(INCLUDE)) {
       include(where, entries);
     } else {
-      beginValue(key);
+      in.beginValue(key);
       put(entries, key, value(key));
     }
-    endValue(key);
+    in.endValue(key);
   }
 
   private void include(SourceLocation where, Map<String, Node> entries) throws IOException {
-    beginValue(INCLUDE);
+    in.beginValue(INCLUDE);
     if (!(value(INCLUDE) instanceof Node.Text name)) {
       throw where.error("include needs a file name, as in include \"users.conf\"");
     }
@@ -152,12 +163,21 @@ final class ConfigParser {
           "includes are nested more than " + MAX_DEPTH + " deep: check for a circular include");
     }
     Node.Section included =
-        read(ConfigFiles.resolveSibling(file, name.text()), environment, opened, depth + 1, scopes);
+        read(
+            ConfigFiles.resolveSibling(file, name.text()),
+            where,
+            environment,
+            size,
+            depth + 1,
+            scopes);
     scopes.element().variables().addAll(included.variables());
     included.entries().forEach((key, node) -> put(entries, key, node));
   }
 
   private static void put(Map<String, Node> entries, String key, Node value) {
+    if (entries.size() == MAX_KEYS) {
+      throw value.place().error("a section can have at most " + MAX_KEYS + " keys: remove some");
+    }
     Node before = entries.putIfAbsent(key, value);
     if (before != null) {
       throw value
@@ -171,112 +191,47 @@ final class ConfigParser {
     }
   }
 
-  private String key() {
-    char first = peek();
-    if (first == '"' || first == '\'') {
-      return quoted("a key");
-    }
-    int begin = at;
-    while (!atEnd() && ":={}[],;\"'".indexOf(peek()) < 0 && !Character.isWhitespace(peek())) {
-      at++;
-    }
-    if (begin == at) {
-      throw here().error("'" + first + "' found where a key was expected: use key: value");
-    }
-    return text.substring(begin, at);
-  }
-
-  /** Skips to a key's value. Only a section or list may start on a later line. */
-  private void beginValue(String key) {
-    SourceLocation where = here();
-    skipSpaces();
-    if (!atEnd() && (peek() == ':' || peek() == '=')) {
-      at++;
-      skipSpaces();
-    }
-    boolean sameLine = !atEnd() && !endsLine();
-    if (!sameLine) {
-      skipBlank();
-    }
-    if (atEnd() || (!sameLine && peek() != '{' && peek() != '[') || ",;}]".indexOf(peek()) >= 0) {
-      throw where.error("key '" + key + "' has no value: write " + key + ": VALUE");
-    }
-  }
-
-  private void endValue(String key) {
-    skipSpaces();
-    if (!atEnd() && !endsLine() && ",;}]".indexOf(peek()) < 0) {
-      throw here()
-          .error(
-              "unexpected text after the value of '"
-                  + key
-                  + "': quote values that contain spaces, and put each key on its own line");
-    }
-  }
-
   private Node value(String key) throws IOException {
-    SourceLocation where = here();
-    return switch (peek()) {
+    SourceLocation where = in.here();
+    size.addValue(where);
+    return switch (in.peek()) {
       case '{' -> section();
       case '[' -> list(key);
-      case '"', '\'' -> new Node.Text(where, quoted("the value of '" + key + "'"));
-      default -> text.startsWith("(\n", at) ? block() : bare(key);
+      case '"', '\'' -> new Node.Text(where, in.quoted("the value of '" + key + "'"));
+      default -> in.atBlock() ? in.block() : bare(key);
     };
   }
 
   private Node.Items list(String key) throws IOException {
-    SourceLocation begin = here();
+    SourceLocation begin = in.here();
     deeper(begin);
-    at++;
+    in.skip();
     var items = new ArrayList<Node>();
     while (true) {
-      skipBlank();
-      if (atEnd()) {
+      in.skipBlank();
+      if (in.atEnd()) {
         throw begin.error("unclosed '[': add a matching ']'");
       }
-      if (peek() == ']') {
-        at++;
+      if (in.peek() == ']') {
+        in.skip();
         nesting--;
         return new Node.Items(begin, items);
       }
-      if (peek() == '}') {
-        throw here()
+      if (in.peek() == '}') {
+        throw in.here()
             .error(
                 "unexpected '}' in the list that starts at line "
                     + begin.line()
                     + ": close the list with ']'");
       }
       items.add(value(key));
-      endValue(key);
+      in.endValue(key);
     }
-  }
-
-  /** Reads the lines up to one that holds only a closing parenthesis. */
-  private Node block() {
-    SourceLocation where = here();
-    int end = (text + "\n").indexOf("\n)\n", at);
-    if (end < 0) {
-      throw where.error("unclosed '(': add a line with only ')'");
-    }
-    String value = text.substring(at + 1, end + 1);
-    line += (int) value.chars().filter(c -> c == '\n').count();
-    at = end + 2;
-    return new Node.Text(where, value);
   }
 
   private Node bare(String key) {
-    SourceLocation where = here();
-    if (text.startsWith("${", at)) {
-      throw where.error("the value of '" + key + "' has braces: write a variable as $NAME");
-    }
-    int begin = at;
-    while (!atEnd() && ",;]}\"'{[".indexOf(peek()) < 0 && !Character.isWhitespace(peek())) {
-      at++;
-    }
-    String word = text.substring(begin, at);
-    if (word.isEmpty()) {
-      throw where.error("the value of '" + key + "' is invalid: put it in quotes");
-    }
+    SourceLocation where = in.here();
+    String word = in.word(key);
     if (word.equals("null")) {
       throw where.error("the value of '" + key + "' is null: remove the key, or quote the word");
     }
@@ -291,6 +246,7 @@ final class ConfigParser {
       Node defined = scope.entries().get(name);
       if (defined != null) {
         scope.variables().add(name);
+        size.addCopy(defined, where);
         return defined;
       }
     }
@@ -301,85 +257,7 @@ final class ConfigParser {
               + name
               + "' is not set: set it, define it earlier in the file, or quote a literal value that starts with '$'");
     }
+    size.addText(value, where);
     return new Node.Text(where, value);
-  }
-
-  private String quoted(String what) {
-    SourceLocation begin = here();
-    char quote = text.charAt(at++);
-    var value = new StringBuilder();
-    while (!atEnd() && peek() != quote && peek() != '\n') {
-      char next = text.charAt(at++);
-      value.append(next == '\\' && quote == '"' ? escaped(begin, what) : next);
-    }
-    if (atEnd() || peek() != quote) {
-      throw begin.error(what + " has no closing " + quote + ": add one on the same line");
-    }
-    at++;
-    return value.toString();
-  }
-
-  private char escaped(SourceLocation where, String what) {
-    char kind = atEnd() ? '\n' : text.charAt(at++);
-    return switch (kind) {
-      case '"', '\\', '/' -> kind;
-      case 'n' -> '\n';
-      case 'r' -> '\r';
-      case 't' -> '\t';
-      case 'u' -> hexadecimal(4, where, what);
-      case 'x' -> hexadecimal(2, where, what);
-      default ->
-          throw where.error(
-              what
-                  + " has an invalid escape (valid after '\\': \" \\ / n r t u x): use \\\\"
-                  + " for a backslash, or use single quotes");
-    };
-  }
-
-  private char hexadecimal(int count, SourceLocation where, String what) {
-    int end = Math.min(text.length(), at + count);
-    String digits = text.substring(at, end);
-    if (!digits.matches("\\p{XDigit}{" + count + "}")) {
-      throw where.error(what + " has an escape that needs " + count + " hexadecimal digits");
-    }
-    at = end;
-    return (char) Integer.parseInt(digits.toLowerCase(Locale.ROOT), 16);
-  }
-
-  private SourceLocation here() {
-    return new SourceLocation(file, line);
-  }
-
-  private boolean atEnd() {
-    return at >= text.length();
-  }
-
-  private char peek() {
-    return atEnd() ? '\0' : text.charAt(at);
-  }
-
-  private boolean endsLine() {
-    return peek() == '\n' || peek() == '#' || text.startsWith("//", at);
-  }
-
-  private void skipSpaces() {
-    while (!atEnd() && peek() != '\n' && Character.isWhitespace(peek())) {
-      at++;
-    }
-  }
-
-  /** Skips whitespace, commas, semicolons and comments. */
-  private void skipBlank() {
-    while (!atEnd()) {
-      if (peek() == '#' || text.startsWith("//", at)) {
-        int end = text.indexOf('\n', at);
-        at = end < 0 ? text.length() : end;
-      } else if (Character.isWhitespace(peek()) || peek() == ',' || peek() == ';') {
-        line += peek() == '\n' ? 1 : 0;
-        at++;
-      } else {
-        return;
-      }
-    }
   }
 }

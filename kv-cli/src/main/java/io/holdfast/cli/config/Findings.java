@@ -1,6 +1,7 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.function.Predicate;
 /** Collects the errors and warnings of a configuration, so that one run reports them all. */
 final class Findings {
   private static final int MAX_SHOWN = 50;
+  private static final int MAX_ERRORS = 1000;
 
   private final Set<String> errors = new LinkedHashSet<>();
   private final List<String> warnings = new ArrayList<>();
@@ -21,9 +23,13 @@ final class Findings {
     this.excused = excused;
   }
 
+  /** Records an error, or ends the reading if there are too many. */
   void error(InvalidArgumentException error) {
+    if (errors.size() == MAX_ERRORS) {
+      throwErrors();
+    }
     if (!excused.test(error)) {
-      errors.add(String.valueOf(error.getMessage()));
+      errors.add(Excerpt.ofMessage(String.valueOf(error.getMessage())));
     }
   }
 
@@ -48,8 +54,8 @@ final class Findings {
   /** Throws the errors, one per line, if there are any. */
   void throwErrors() {
     if (!errors.isEmpty()) {
-      String more =
-          errors.size() > MAX_SHOWN ? "\nand " + (errors.size() - MAX_SHOWN) + " more" : "";
+      String and = errors.size() == MAX_ERRORS ? "\nand at least " : "\nand ";
+      String more = errors.size() > MAX_SHOWN ? and + (errors.size() - MAX_SHOWN) + " more" : "";
       throw new InvalidArgumentException(
           String.join("\n", errors.stream().limit(MAX_SHOWN).toList()) + more);
     }

@@ -2,6 +2,7 @@ package io.holdfast.cli.config;
 
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.protocol.internal.GoDuration;
 import java.math.BigInteger;
@@ -168,7 +169,13 @@ final class SectionReader {
           node,
           key,
           text,
-          "is invalid: '" + text + "' is not a size: use a value such as 500, 64k, 256m or 1g");
+          "is invalid: '"
+              + text
+              + "' is not a size: use a value such as 500, 64k, 256m or 1g, from "
+              + min
+              + " to "
+              + max
+              + " bytes");
     }
     if (bytes < min || bytes > max) {
       throw error(node, key, "is " + bytes + " bytes, expected " + min + " to " + max);
@@ -242,7 +249,8 @@ final class SectionReader {
 
   /** Like {@link #error}, for a mistake in {@code value} itself. */
   InvalidArgumentException invalid(Node node, String key, String value, String what) {
-    return UnsetVariables.attribute(path + key, value, error(node, key, what));
+    return UnsetVariables.attribute(
+        path + key, value, error(node, key, what.replace(value, Excerpt.of(value))));
   }
 
   /** Calls the supplier and adds the location of {@code node} to any validation error. */

@@ -23,8 +23,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Runs the scheduler demo: several processes share a job that is due every second, and the leader
- * is killed. Confined to the demo's main thread; reports arrive through a queue.
+ * Runs the scheduler demo: several processes share a job that is due every second, and its owner is
+ * killed. Confined to the demo's main thread; reports arrive through a queue.
  */
 final class SchedulerRun {
   private static final int FLEET = 3;

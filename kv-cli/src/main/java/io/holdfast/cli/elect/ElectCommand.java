@@ -8,6 +8,7 @@ import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.CommandSeparator;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.Limits;
+import io.holdfast.cli.support.UserLocale;
 import io.holdfast.election.Candidacy;
 import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Elections;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
     subcommands = {LsCommand.class, ObserveCommand.class, ResignCommand.class, HelpCommand.class},
     footer = {
       "%nHOLDFAST_FENCING_TOKEN holds the leader's epoch; later epochs sort after it. If"
-          + " leadership is lost, the command is stopped (SIGTERM, then SIGKILL). After"
+          + " leadership is lost or holdfast is killed, the command is stopped (SIGTERM, then SIGKILL). After"
           + " 'elect resign', the deletion of its key or a pause, it can overlap the next leader,"
           + " so the protected resource must reject stale tokens.",
       "%nIf the election has the name of a subcommand, put it after '--': holdfast elect"
@@ -85,6 +86,7 @@ public final class ElectCommand implements Callable<Integer> {
     Limits.checkNamed("NAME", name, "the election, such as scheduler");
     lease.check();
     CommandSeparator.check(spec.commandLine(), words);
+    UserLocale.checkPassable(words.subList(1, words.size()));
     // This command reports failed campaigns itself, without a stack trace.
     System.getProperties()
         .putIfAbsent("org.slf4j.simpleLogger.log.io.holdfast.election.internal.TermLoop", "error");

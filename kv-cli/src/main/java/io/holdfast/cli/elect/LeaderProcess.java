@@ -50,7 +50,8 @@ final class LeaderProcess implements LeaderTask {
       started =
           gate.start(
               () ->
-                  ChildProcess.start(command, "HOLDFAST_ELECTION", term.election(), term.epoch()));
+                  ChildProcess.start(
+                      command, "HOLDFAST_ELECTION", term.election(), term.epoch(), lease.grace()));
     } catch (RuntimeException e) {
       status.completeExceptionally(e);
       return;

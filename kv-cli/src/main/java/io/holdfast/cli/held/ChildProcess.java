@@ -9,8 +9,8 @@ import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -24,11 +24,14 @@ public final class ChildProcess {
   private final Process process;
   private final ProcessTree tree;
   private final StopSignals<ProcessHandle> signals;
+  private final Watchdog watchdog;
+  private volatile boolean terminating;
   private boolean killAnnounced;
 
-  private ChildProcess(Process process, String mark) {
+  private ChildProcess(Process process, String mark, Watchdog watchdog) {
     this.process = process;
-    this.tree = new ProcessTree(process, mark);
+    this.watchdog = watchdog;
+    this.tree = new ProcessTree(Optional.of(process.toHandle()), mark);
     this.signals = new StopSignals<>(tree, ProcessHandle::destroy, System::nanoTime);
   }
 
@@ -36,17 +39,22 @@ public final class ChildProcess {
    * Starts {@code command} with this process's standard streams.
    *
    * @param variable the environment variable that receives {@code held}, the lock or election name
+   * @param grace how long the command may take to exit if this process is killed
    */
   public static ChildProcess start(
-      List<String> command, String variable, String held, FencingToken token) {
+      List<String> command, String variable, String held, FencingToken token, Duration grace) {
     var builder = new ProcessBuilder(command).inheritIO();
     UserLocale.restore(builder.environment());
     builder.environment().keySet().removeAll(LAUNCHER_VARIABLES);
     builder.environment().put(variable, held);
     ProcessTree.mark(builder.environment(), token.toString());
+    var watchdog = Watchdog.start(token.toString(), grace);
     try {
-      return new ChildProcess(builder.start(), token.toString());
+      Process started = builder.start();
+      watchdog.watch(started.pid());
+      return new ChildProcess(started, token.toString(), watchdog);
     } catch (IOException e) {
+      watchdog.dismiss();
       throw new InvalidArgumentException("cannot run '" + command.get(0) + "': " + reason(e), e);
     }
   }
@@ -68,9 +76,17 @@ public final class ChildProcess {
       if (!signals.advance()) {
         announceKill(timeout, "; --stop-timeout allows more time");
         tree.kill();
-        return;
+        break;
       }
       TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
+    }
+    watchdog.dismiss();
+  }
+
+  /** Lets the background processes of a command that has exited normally outlive this process. */
+  void detach() {
+    if (!terminating) {
+      watchdog.dismiss();
     }
   }
 
@@ -104,26 +120,8 @@ public final class ChildProcess {
    * one that starts later, and SIGKILL after {@code grace}. Idempotent.
    */
   public void terminate(Duration grace) {
-    long deadline = System.nanoTime() + grace.toNanos();
-    Set<ProcessHandle> signalled = new LinkedHashSet<>();
-    for (Set<ProcessHandle> left = tree.running(); !left.isEmpty(); left = tree.running()) {
-      left.stream().filter(signalled::add).forEach(ProcessHandle::destroy);
-      if (System.nanoTime() - deadline >= 0 || !pause()) {
-        announceKill(grace, "");
-        tree.kill();
-        return;
-      }
-    }
-  }
-
-  /** Sleeps briefly. Returns false if interrupted, which ends the grace period. */
-  private boolean pause() {
-    try {
-      TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    terminating = true;
+    tree.terminate(grace, () -> announceKill(grace, ""));
+    watchdog.dismiss();
   }
 }

@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,9 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
   /** Bounds the wait after SIGKILL, which a process in uninterruptible I/O can outlast. */
   private static final int MAX_POLLS = 100;
 
-  private final Process process;
+  /** The command's own process, unless it is unknown. */
+  private final Optional<ProcessHandle> process;
+
   private final String mark;
 
   /** Shared by all callers: a later one cannot find what an earlier one orphaned. */
@@ -71,7 +74,7 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
     }
   }
 
-  ProcessTree(Process process, String mark) {
+  ProcessTree(Optional<ProcessHandle> process, String mark) {
     this.process = process;
     this.mark = mark;
   }
@@ -89,7 +92,7 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
 
   @Override
   public boolean commandHasExited() {
-    return !process.isAlive();
+    return process.filter(ProcessHandle::isAlive).isEmpty();
   }
 
   @Override
@@ -126,6 +129,34 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
     }
   }
 
+  /**
+   * Sends SIGTERM to every process, even one that starts later, and SIGKILL after {@code grace} or
+   * an interrupt. Returns when they have exited.
+   */
+  void terminate(Duration grace, Runnable beforeKill) {
+    long deadline = System.nanoTime() + grace.toNanos();
+    Set<ProcessHandle> signalled = new LinkedHashSet<>();
+    for (Set<ProcessHandle> left = running(); !left.isEmpty(); left = running()) {
+      left.stream().filter(signalled::add).forEach(ProcessHandle::destroy);
+      if (System.nanoTime() - deadline >= 0 || !pause()) {
+        beforeKill.run();
+        kill();
+        return;
+      }
+    }
+  }
+
+  /** Sleeps briefly. Returns false if interrupted. */
+  private static boolean pause() {
+    try {
+      TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   /** Sends SIGKILL to all processes, and waits a limited time for them to exit. */
   void kill() {
     boolean interrupted = false;
@@ -159,7 +190,7 @@ final class ProcessTree implements StopSignals.Processes<ProcessHandle> {
   }
 
   private Set<ProcessHandle> scan() {
-    tracked.add(process.toHandle());
+    process.ifPresent(tracked::add);
     marked(tracked);
     Set<ProcessHandle> alive = new LinkedHashSet<>();
     for (ProcessHandle root : tracked) {

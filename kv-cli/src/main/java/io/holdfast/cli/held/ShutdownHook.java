@@ -45,6 +45,8 @@ public final class ShutdownHook implements AutoCloseable {
     }
     if (gate.isClosed()) {
       child.stop(timeout);
+    } else {
+      child.detach();
     }
     return status;
   }

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
     name = "copy",
     description = {
       "Copy a bucket with its history and settings between NATS and Holdfast servers.",
-      "A Holdfast target keeps the revisions. Stop the source's writers first."
+      "A Holdfast target keeps the revisions. Stop the source's writers first.",
+      "Exits with 1 if the source changes, or the copy lacks entries that have not expired."
     },
     footer = {
       "%n--url and the login options apply to the source. For the target, set the same",
@@ -93,7 +94,7 @@ final class CopyCommand implements Callable<Integer> {
               });
     } catch (HoldfastException e) {
       if (started.get()) {
-        warn("bucket " + target + " on the target is incomplete: remove it before copying again");
+        warn(incomplete(target));
       }
       throw e;
     }
@@ -101,6 +102,14 @@ final class CopyCommand implements Callable<Integer> {
 
   private int report(String target, BucketCopy.Result result) {
     result.warnings().forEach(this::warn);
+    if (!result.gaps().isEmpty()) {
+      String gaps = String.join("; ", result.gaps());
+      String problem = incomplete(target) + "; " + gaps;
+      spec.commandLine()
+          .getErr()
+          .println(json ? Json.error(problem, ExitCode.REFUSED) : "holdfast: " + problem);
+      return ExitCode.REFUSED;
+    }
     var fields = new Fields();
     fields.put("bucket", target);
     fields.put("entries", result.entries());
@@ -117,6 +126,10 @@ final class CopyCommand implements Callable<Integer> {
                     + target
                     + (result.revisionsKept() ? ", with their revisions" : ", with new revisions"));
     return ExitCode.DONE;
+  }
+
+  private static String incomplete(String target) {
+    return "bucket " + target + " on the target is incomplete: remove it before copying again";
   }
 
   private void warn(String text) {

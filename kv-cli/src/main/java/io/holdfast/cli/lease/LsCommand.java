@@ -6,15 +6,18 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Leases;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.StoredLease;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,6 +32,7 @@ import picocli.CommandLine.Spec;
     aliases = "list",
     description = "List leases with their owner, remaining time and keys.")
 final class LsCommand implements Callable<Integer> {
+  private static final int PAGE = 100;
   private static final int MAX_KEYS_SHOWN = 10;
 
   @Spec private CommandSpec spec;
@@ -65,7 +69,7 @@ final class LsCommand implements Callable<Integer> {
 
   private List<Entry> entries(KeyValueStore store) throws InterruptedException {
     try {
-      return store.bucket(bucket).entries(">").items();
+      return withRenewalTimes(store.bucket(bucket));
     } catch (NotFoundException e) {
       if (bucket.equals(Leases.BUCKET)) {
         return List.of();
@@ -74,6 +78,18 @@ final class LsCommand implements Callable<Integer> {
       throw new NotFoundException(
           "bucket '" + bucket + "' does not exist: check its name; the first lease creates it", e);
     }
+  }
+
+  /** Reads the leases again in pages, because a listing beyond one reply lacks the keep-alives. */
+  private static List<Entry> withRenewalTimes(Bucket bucket) throws InterruptedException {
+    var entries = new ArrayList<>(bucket.entries(">").items());
+    List<String> leases = entries.stream().map(Entry::key).filter(LockKeys::isLease).toList();
+    entries.removeIf(entry -> LockKeys.isLease(entry.key()));
+    for (int from = 0; from < leases.size(); from += PAGE) {
+      List<String> page = leases.subList(from, Math.min(leases.size(), from + PAGE));
+      entries.addAll(bucket.entries(page.toArray(String[]::new)).items());
+    }
+    return entries;
   }
 
   private static String json(StoredLease lease, Duration remaining) {

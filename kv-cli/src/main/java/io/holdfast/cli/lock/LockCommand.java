@@ -11,6 +11,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.cli.support.TerminalText;
+import io.holdfast.cli.support.UserLocale;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
@@ -52,11 +53,9 @@ import picocli.CommandLine.Spec;
     subcommands = {LsCommand.class, WhyCommand.class, EvictCommand.class, HelpCommand.class},
     footer = {
       "%nHOLDFAST_FENCING_TOKEN holds the fencing token; later tokens sort after it. If"
-          + " the lock is lost, the command is stopped (SIGTERM, then SIGKILL). After an"
+          + " the lock is lost or holdfast is killed, the command is stopped (SIGTERM, then SIGKILL). After an"
           + " eviction, the deletion of its key or a pause, it can overlap the next holder,"
-          + " and so can a background process that outlives it. If holdfast itself gets SIGKILL, the command keeps"
-          + " running and another process can acquire the lock after --ttl, so the protected"
-          + " resource must reject stale tokens.",
+          + " and so can a background process that outlives it. The protected resource must therefore reject stale tokens.",
       "%nIf the lock has the name of a subcommand, put it after '--': holdfast lock -- ls"
           + " ./work.sh",
       "%nExit status: that of COMMAND, or 128+n if signal n terminated it; 1 lock not"
@@ -156,6 +155,7 @@ public final class LockCommand implements Callable<Integer> {
     Limits.check("--lost-exit-code", lostExitCode, 1, MAX_STATUS);
     Limits.checkNamed("NAME", name(), "the lock, such as deploy");
     CommandSeparator.check(spec.commandLine(), words);
+    UserLocale.checkPassable(words.subList(1, words.size()));
   }
 
   private String name() {
@@ -228,7 +228,7 @@ public final class LockCommand implements Callable<Integer> {
         gate.start(
             () ->
                 ChildProcess.start(
-                    words.subList(1, words.size()), "HOLDFAST_LOCK", name(), held.token()));
+                    words.subList(1, words.size()), "HOLDFAST_LOCK", name(), held.token(), grace));
     if (started.isEmpty()) {
       return ExitCode.REFUSED; // A signal arrived first and is terminating this process.
     }

@@ -3,10 +3,10 @@ package io.holdfast.cli.settings;
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.config.ConfigEdit;
 import io.holdfast.config.ConfigWriter;
+import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
-import java.util.HashSet;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,8 +32,11 @@ abstract class ChangeCommand extends BucketCommand {
   protected void check() {
     for (String assignment : written) {
       if (assignment.indexOf('=') < 1) {
+        // It may be a password that a blank has separated from its key.
+        boolean secret = written.stream().anyMatch(SecretKeys::containsSecret);
         throw new InvalidArgumentException(
-            "'" + assignment + "' is not a setting: use KEY=VALUE, as in 'limits.parallel=8'");
+            (secret ? "word " + (written.indexOf(assignment) + 1) : "'" + assignment + "'")
+                + " is not a setting: use KEY=VALUE, as in 'limits.parallel=8'");
       }
       Names.checkKey(key(assignment));
     }
@@ -53,21 +56,6 @@ abstract class ChangeCommand extends BucketCommand {
   /** Returns whether the arguments write or delete {@code key}. */
   final boolean changes(String key) {
     return unset.contains(key) || written.stream().anyMatch(each -> key(each).equals(key));
-  }
-
-  /**
-   * Returns an action that names the stored keys that hide the written settings or mix with them.
-   * The keys are read now, so that a failed read cannot follow a successful write.
-   */
-  final Runnable overlapNote(Bucket bucket) throws InterruptedException {
-    List<String> keys = written.stream().map(ChangeCommand::key).toList();
-    if (keys.isEmpty()) {
-      return () -> {};
-    }
-    var kept = new HashSet<>(bucket.keys().items());
-    keys.forEach(kept::remove);
-    unset.forEach(kept::remove);
-    return () -> OverlapNote.ofArguments(keys).print(err(), kept.stream());
   }
 
   private static String key(String assignment) {

@@ -23,6 +23,15 @@ final class DiffPrinter {
     print(out, json, diff, revision, end);
   }
 
+  /** Prints a change that may consist only of a new order of the keys. */
+  void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, boolean reordered) {
+    if (reordered) {
+      print(out, json, diff, revision, "with a new order of the keys, at revision " + revision);
+    } else {
+      print(out, json, diff, revision);
+    }
+  }
+
   /** Prints {@code diff}, with {@code end} as the last line of text output. */
   void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, String end) {
     if (json) {

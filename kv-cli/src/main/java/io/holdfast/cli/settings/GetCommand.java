@@ -14,9 +14,9 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.watch.KeyFilter;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -60,7 +60,7 @@ final class GetCommand extends BucketCommand {
   protected int with(Bucket bucket) throws Exception {
     var reader = ConfigWriter.on(bucket);
     ConfigSnapshot found = revision == null ? reader.snapshot() : reader.at(revision);
-    SortedMap<String, String> settings = text(found, KeyFilter.of(filters));
+    Map<String, String> settings = text(found, KeyFilter.of(filters));
     if (settings.isEmpty()) {
       throw new NotFoundException(
           "bucket '"
@@ -84,9 +84,9 @@ final class GetCommand extends BucketCommand {
     return ExitCode.DONE;
   }
 
-  private SortedMap<String, String> text(ConfigSnapshot from, KeyFilter keys) {
-    var settings = new TreeMap<String, String>();
-    for (String key : from.keys()) {
+  private Map<String, String> text(ConfigSnapshot from, KeyFilter keys) {
+    var settings = new LinkedHashMap<String, String>();
+    for (String key : from.orderedKeys()) {
       if (keys.matches(key)) {
         settings.put(key, text(from, key));
       }

@@ -49,7 +49,7 @@ final class RollBackCommand extends BucketCommand {
     var change = ConfigDiff.between(now, writer.at(revision)).only(KeyFilter.of(filters));
     StagedWarning.beforeWrite(err(), bucket, KeyFilter.of(filters)::matches);
     long done = dryRun ? now.revision() : writer.rollBack(revision, filters.toArray(String[]::new));
-    difference.print(out(), json(), change, done);
+    difference.print(out(), json(), change, done, change.isEmpty() && done != now.revision());
     return ExitCode.DONE;
   }
 }

@@ -73,10 +73,8 @@ final class StageCommand extends ChangeCommand {
     } else {
       ConfigEdit edit = edit(bucket);
       ConfigDiff change = edit.preview();
-      Runnable note = overlapNote(bucket);
       Audience audience = audience(EVERYONE);
       long revision = rollout.stage(edit, audience);
-      note.run();
       print(change, revision, audience);
     }
     return ExitCode.DONE;

@@ -76,7 +76,7 @@ public final class StatusCommand implements Callable<Integer> {
     var problems = new Problems();
     boolean available;
     try (var scheduler = ThreadScheduler.create("holdfast-client");
-        var cluster = client.cluster(scheduler)) {
+        var cluster = client.anyCluster(scheduler)) {
       var stores = cluster.conflictingStores();
       boolean mayMonitor = checkNodes(cluster, problems);
       checkCredentials(cluster, problems);
@@ -87,6 +87,8 @@ public final class StatusCommand implements Callable<Integer> {
             problems.count(Problem.Kind.NO_LEADER) > 0
                 ? "quota and buckets: there is no leader"
                 : "quota and buckets: this node cannot reach the leader");
+      } else if (!Waiting.on(stores).isEmpty()) {
+        problems.skip("quota and buckets: the URLs lead to different stores");
       } else {
         try (var store = client.connect(scheduler)) {
           checkQuota(cluster, store, problems);
@@ -98,12 +100,6 @@ public final class StatusCommand implements Callable<Integer> {
             throw e;
           }
           available = false;
-          problems.skip("buckets: " + e.getMessage());
-        } catch (NotFoundException e) {
-          // A named bucket may be in the other store.
-          if (Waiting.on(stores).isEmpty()) {
-            throw e;
-          }
           problems.skip("buckets: " + e.getMessage());
         }
       }

@@ -50,6 +50,11 @@ public final class ClientOptions {
     return Optional.ofNullable(login.user());
   }
 
+  /** Returns whether the client has credentials, in its options, its environment or a URL. */
+  public boolean hasLogin() {
+    return login.isSet() || url.contains("@");
+  }
+
   /** Connects to the store; callbacks run on {@code scheduler}. */
   public KeyValueStore connect(ThreadScheduler scheduler) throws InterruptedException {
     return connect(options(scheduler));
@@ -86,6 +91,15 @@ public final class ClientOptions {
   public RemoteCluster cluster(ThreadScheduler scheduler) throws InterruptedException {
     try {
       return RemoteCluster.connect(options(scheduler).build(), scheduler);
+    } catch (UnauthorisedException e) {
+      throw login.explain(e);
+    }
+  }
+
+  /** Connects like {@link #cluster}, even if the URLs lead to two stores. */
+  public RemoteCluster anyCluster(ThreadScheduler scheduler) throws InterruptedException {
+    try {
+      return RemoteCluster.connectToAny(options(scheduler).build(), scheduler);
     } catch (UnauthorisedException e) {
       throw login.explain(e);
     }

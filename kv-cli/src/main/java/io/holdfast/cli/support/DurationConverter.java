@@ -1,5 +1,6 @@
 package io.holdfast.cli.support;
 
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
@@ -13,9 +14,16 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   public Duration convert(String text) {
     // Options are used as milliseconds, so reject values that would be truncated or overflow.
     Duration value = DurationText.parse(text).orElse(null);
-    if (value == null || value.toNanosPart() % 1_000_000 != 0 || value.compareTo(MAX) > 0) {
+    if (value == null ? text.matches("\\d+(ns|us|ms|[smhd])") : value.compareTo(MAX) > 0) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration: use a value such as 250ms, 5s, 2m, 1h or 7d");
+          "'%s' is too long: use at most %s, and 18 digits"
+              .formatted(Excerpt.of(text), DurationText.of(MAX)));
+    }
+    if (value == null || value.toNanosPart() % 1_000_000 != 0) {
+      throw new TypeConversionException(
+          "'"
+              + Excerpt.of(text)
+              + "' is not a duration: use a value such as 250ms, 5s, 2m, 1h or 7d");
     }
     return value;
   }

@@ -112,6 +112,15 @@ final class LoginOptions {
     return hasOtherLoginFlag() ? user : or(user, "HOLDFAST_USER");
   }
 
+  /** Returns whether a login is set. A client certificate counts as one. */
+  boolean isSet() {
+    return hasOtherLoginFlag()
+        || user != null
+        || certificate != null
+        || Stream.of("USER", "TOKEN", "NKEY", "CREDS", "TLS_CERT")
+            .anyMatch(name -> environmentUnless(false, "HOLDFAST_" + name) != null);
+  }
+
   private boolean hasOtherLoginFlag() {
     return Stream.of(tokenFile, nkey, credentials).anyMatch(Objects::nonNull);
   }

@@ -103,7 +103,10 @@ class AgentErrorTest {
   private void restartFailing(RunningAgent running, Duration ttl) throws Exception {
     running.agent.close();
     running.agent =
-        new Agent(running.store, LocksOptions.on(new FailingOnce(running.scheduler)).leaseTtl(ttl));
+        new Agent(
+            running.store,
+            LocksOptions.on(new FailingOnce(running.scheduler)).leaseTtl(ttl),
+            any -> true);
     running.url =
         URI.create(
             running.agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)));

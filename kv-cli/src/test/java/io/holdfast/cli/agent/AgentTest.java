@@ -46,7 +46,10 @@ class AgentTest {
   private final Locks locks = Locks.on(store, LocksOptions.on(scheduler));
   private final SteppedTime agentTime = new SteppedTime();
   private final Agent agent =
-      new Agent(store, LocksOptions.on(agentTime).owner("agent").leaseTtl(Duration.ofSeconds(3)));
+      new Agent(
+          store,
+          LocksOptions.on(agentTime).owner("agent").leaseTtl(Duration.ofSeconds(3)),
+          any -> true);
   private final int port =
       URI.create(agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)))
           .getPort();

@@ -36,7 +36,9 @@ final class RunningAgent implements AutoCloseable {
 
   private Agent newAgent() {
     return new Agent(
-        store, LocksOptions.on(scheduler).owner("agent").leaseTtl(Duration.ofSeconds(3)));
+        store,
+        LocksOptions.on(scheduler).owner("agent").leaseTtl(Duration.ofSeconds(3)),
+        any -> true);
   }
 
   private URI listen() {

@@ -32,7 +32,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures server CPU per operation on three nodes, at two sizes of each dimension named in the
- * arguments: {@code connections}, {@code watchers}, {@code locks} or {@code keys}. See
+ * arguments: {@code connections}, {@code watchers}, {@code locks} or {@code keys}. The argument
+ * {@code features} runs {@link FeatureBench}, with {@code -Dholdfast.keys} as its smaller size. See
  * docs/reference/performance.md.
  */
 final class ScaleBench {
@@ -56,10 +57,16 @@ final class ScaleBench {
 
   public static void main(String[] dimensions) throws Exception {
     for (String dimension : dimensions) {
+      boolean features = dimension.equals("features");
       try (var place =
               ProcessWorkspace.in(Path.of(System.getProperty("java.io.tmpdir")), "holdfast-scale");
-          var target = (NatsTarget) new HoldfastServer().start(place, place.directory(), 3)) {
-        new ScaleBench(target).measure(dimension);
+          var target =
+              (NatsTarget) new HoldfastServer().start(place, place.directory(), features ? 1 : 3)) {
+        if (features) {
+          FeatureBench.run(place, target, Integer.getInteger("holdfast.keys", 900));
+        } else {
+          new ScaleBench(target).measure(dimension);
+        }
       }
     }
   }

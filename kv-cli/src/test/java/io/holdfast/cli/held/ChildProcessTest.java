@@ -37,7 +37,8 @@ class ChildProcessTest {
                 "sh", "-c", "env -i sh \"$0\" \"$1\" & wait", script.toString(), pid.toString()),
             "HOLDFAST_LOCK",
             "test",
-            new FencingToken(ProcessHandle.current().pid(), 1));
+            new FencingToken(ProcessHandle.current().pid(), 1),
+            Duration.ofSeconds(1));
     Eventually.until(Duration.ofSeconds(30), "the worker starts", () -> Files.size(pid) > 0);
     var worker = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
     var hook = new Thread(() -> child.terminate(Duration.ofHours(1)));
@@ -70,7 +71,8 @@ class ChildProcessTest {
                 "sh", "-c", job.formatted(30 + repetition.getCurrentRepetition()), pid.toString()),
             "HOLDFAST_LOCK",
             "test",
-            new FencingToken(ProcessHandle.current().pid(), 2));
+            new FencingToken(ProcessHandle.current().pid(), 2),
+            Duration.ofSeconds(1));
     Eventually.until(Duration.ofSeconds(30), "the trap is set", () -> Files.exists(pid));
 
     child.stop(Duration.ofMillis(150));

@@ -85,6 +85,7 @@ class ShutdownHookTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-    return ChildProcess.start(List.of("sleep", "60"), "HOLDFAST_LOCK", "deploy", token);
+    return ChildProcess.start(
+        List.of("sleep", "60"), "HOLDFAST_LOCK", "deploy", token, Duration.ofSeconds(1));
   }
 }

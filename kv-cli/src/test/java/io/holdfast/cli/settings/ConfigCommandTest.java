@@ -1,7 +1,6 @@
 package io.holdfast.cli.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.CommandsOnAServer;
@@ -78,7 +77,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void shouldNameAStoredKeyThatHidesAWriteAndKeepIt() throws Exception {
+  void shouldRefuseAWriteThatAStoredKeyWouldHide() throws Exception {
     config.done("set", "app", "my-mail.port=25");
     String yaml = file("mail.yaml", "port: 587");
 
@@ -89,12 +88,10 @@ class ConfigCommandTest {
           {"set", "app", "myMail.port=587"},
           {"stage", "app", "myMail.port=465"}
         }) {
-      assertFalse(config.done(command).contains("my-mail"));
-      assertTrue(config.errors().contains("mix with them: my-mail.port\n"), config.errors());
+      config.refused(2, "my-mail.port", command);
     }
 
-    assertEquals("my-mail.port=25\nmyMail.port=587\n", config.done("get", "app"));
-    config.done("drop", "app");
+    assertEquals("my-mail.port=25\n", config.done("get", "app"));
     config.done("set", "app", "myMail.port=1", "--unset", "my-mail.port");
     assertEquals("", config.errors());
   }
@@ -104,16 +101,9 @@ class ConfigCommandTest {
     config.done("set", "app", "hosts=a");
     config.done("stage", "app", "port=1");
 
-    assertEquals(1, config.run("stage", "app", "hosts.2=b", "--json"));
+    assertEquals(1, config.run("stage", "app", "hosts=b", "--json"));
 
     assertTrue(config.errors().startsWith("{"), config.errors());
-  }
-
-  @Test
-  void shouldNoteThatImportedPatternsLoseTheirOrder() throws Exception {
-    config.done("import", "app", file("a.yaml", "paths: {'[/admin/**]': staff, '[/**]': all}"));
-
-    assertTrue(config.errors().contains("order of the patterns in 'paths'"), config.errors());
   }
 
   @Test

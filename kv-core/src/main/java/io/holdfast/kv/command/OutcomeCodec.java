@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * Encodes an {@link Outcome} for snapshots and peer messages: a tag byte (1 Written, 2 BucketReady,
- * 3 Removed, 4 Advanced, 5 Refused, 6 QuotaSet, 7 MembersSet), then the record's fields.
+ * 3 Removed, 4 Advanced, 5 Refused, 6 QuotaSet, 7 MembersSet), then the record's fields. The
+ * outcome of a keep-alive is never stored.
  */
 public final class OutcomeCodec {
   private static final ByteTable<Code> CODES =

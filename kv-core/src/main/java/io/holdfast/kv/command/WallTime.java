@@ -4,6 +4,14 @@ import java.time.Instant;
 
 /** The leader's wall-clock time in nanoseconds since the epoch. Informational only. */
 public record WallTime(long epochNanos) {
+  /** A time that no clock reaches. */
+  public static final WallTime NEVER = new WallTime(Long.MAX_VALUE);
+
+  /** Converts an instant. */
+  public static WallTime of(Instant time) {
+    return new WallTime(time.getEpochSecond() * 1_000_000_000L + time.getNano());
+  }
+
   /** Returns the time in milliseconds since the epoch. */
   public long epochMillis() {
     return Math.floorDiv(epochNanos, 1_000_000L);

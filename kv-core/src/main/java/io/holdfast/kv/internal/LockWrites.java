@@ -57,6 +57,11 @@ public final class LockWrites {
     return operation instanceof Operation.Delete && operation.key().startsWith(EVICTION);
   }
 
+  /** Returns whether a filter matches only eviction notices. */
+  public static boolean isForEvictions(String filter) {
+    return filter.startsWith(EVICTION);
+  }
+
   /** Returns whether a write with priority can have this key. */
   public static boolean isProtocolKey(String key) {
     for (String prefix : PREFIXES) {

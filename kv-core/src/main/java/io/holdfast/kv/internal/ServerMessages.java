@@ -16,6 +16,10 @@ public final class ServerMessages {
 
   public static final String FREE_SPACE = "free space";
 
+  /** Why a keep-alive is refused during an upgrade. */
+  public static final String NO_KEEP_ALIVES =
+      "cannot keep leases alive until all nodes are known to run 0.13.0 or later: renew them with an update";
+
   private ServerMessages() {}
 
   /** Returns the end of the message of a request that a server has rejected with {@code code}. */

@@ -1,5 +1,6 @@
 package io.holdfast.kv.log;
 
+import io.holdfast.kv.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -24,4 +25,14 @@ public final class ClockPolicy {
   public static final Duration NOTED_EVERY = Duration.ofSeconds(10);
 
   private ClockPolicy() {}
+
+  /**
+   * Returns when an idle log records lease time next. A new leader does so more often than {@link
+   * #NOTED_EVERY}, so that four fifths of its term count, however soon it ends (guarantee G26).
+   *
+   * @param led how long the leader had led at the last entry
+   */
+  public static Duration untilNextNote(Duration led) {
+    return Durations.min(NOTED_EVERY, Durations.max(TICK, Duration.ofNanos(led.toNanos() / 4)));
+  }
 }

@@ -66,6 +66,11 @@ public interface CommandLog extends AutoCloseable {
     return false;
   }
 
+  /** Returns whether this log is that of a cluster node. */
+  default boolean hasPeers() {
+    return false;
+  }
+
   /** Returns whether this node has peers, but is isolated and waits for disk space. */
   default boolean isIsolatedByFullDisk() {
     return false;

@@ -1,5 +1,6 @@
 package io.holdfast.kv.log;
 
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.time.Clock;
@@ -10,10 +11,16 @@ import java.time.Duration;
  * that resumes from the last entry (guarantee G25). Confined to the thread that seals batches.
  *
  * <p>Lease time advances by at most {@code longestStep} between stamps, so renewals delayed by a
- * leader pause are applied before their leases expire. Call {@link #stamp} at least twice per step,
+ * leader pause are applied before their leases expire. Call {@link #tick} at least twice per step,
  * even when idle, or lease time runs slow.
  */
 public final class LogClock {
+  /** How far a leader's clock may be ahead of the majority's, and still give the stamps. */
+  public static final Duration MAX_LEAD = Duration.ofMinutes(5);
+
+  /** Less than any restore takes. Within it, logs stay readable for release 0.12.0. */
+  private static final long IGNORED_LEAD_MILLIS = 1_000;
+
   private final Clock clock;
   private final long longestStepNanos;
 
@@ -38,17 +45,51 @@ public final class LogClock {
     lastStampNanos = clock.nanos();
   }
 
-  /** Returns the current time. The wall-clock part is greater than in any previous stamp. */
-  public Stamp stamp() {
+  /** Advances the lease time alone, so that a wrong clock leaves no trace without a write. */
+  public LeaseTime tick() {
     long now = clock.nanos();
     leaseNanos += Math.min(Math.max(0, now - lastStampNanos), longestStepNanos);
     lastStampNanos = now;
-    var wall = clock.wallTime();
-    wallEpochNanos =
-        Math.max(wallEpochNanos + 1, wall.getEpochSecond() * 1_000_000_000L + wall.getNano());
-    return new Stamp(new WallTime(wallEpochNanos), new LeaseTime(leaseNanos));
+    return new LeaseTime(leaseNanos);
   }
 
-  /** The wall-clock and lease time of one instant. */
-  public record Stamp(WallTime wall, LeaseTime lease) {}
+  /** Returns the current time. The wall-clock part is greater than in any previous stamp. */
+  public Stamp stamp() {
+    return stamp(WallTime.NEVER);
+  }
+
+  /**
+   * Like {@link #stamp()}, but ignores this clock if it is over {@link #MAX_LEAD} ahead.
+   *
+   * @param majority the latest time that the clocks of a majority of the voters have reached
+   */
+  public Stamp stamp(WallTime majority) {
+    long own = WallTime.of(clock.wallTime()).epochNanos();
+    long agreed = Math.min(own, majority.epochNanos());
+    wallEpochNanos = Math.max(wallEpochNanos + 1, own - agreed > MAX_LEAD.toNanos() ? agreed : own);
+    return new Stamp(new WallTime(wallEpochNanos), tick(), new WallTime(agreed));
+  }
+
+  /**
+   * The times of one instant.
+   *
+   * @param wall the store's time, which stays ahead after a clock was
+   * @param clock the time on the clocks now
+   */
+  public record Stamp(WallTime wall, LeaseTime lease, WallTime clock) {
+    /** Returns whether the store's time is ahead, so that {@link #dated} changes commands. */
+    public boolean isAhead() {
+      return wall.epochMillis() - clock.epochMillis() > IGNORED_LEAD_MILLIS;
+    }
+
+    /**
+     * Returns the command to log. A bucket that took its incarnation from a time in the future
+     * would have greater fencing tokens than after a restore (guarantee G46).
+     */
+    public Command dated(Command command) {
+      return command instanceof Command.CreateBucket create && isAhead()
+          ? new Command.CreateBucketAt(create.config(), clock.epochMillis())
+          : command;
+    }
+  }
 }

@@ -38,7 +38,7 @@ final class Buckets {
     return incarnations;
   }
 
-  Outcome create(BucketConfig config, ApplyTime now) {
+  Outcome create(BucketConfig config, ApplyTime now, long minIncarnation) {
     BucketState existing = find(config.name());
     if (existing != null) {
       return existing.config().equals(config)
@@ -52,7 +52,8 @@ final class Buckets {
       return new Outcome.Refused(refusal);
     }
     var created = new WallTime(now.wallNanos());
-    incarnations = Math.max(incarnations + 1, created.epochMillis());
+    incarnations = Math.max(incarnations + 1, minIncarnation);
+    tables.showLastIncarnation(incarnations);
     var id = new BucketId(config.name(), incarnations);
     put(new BucketState(id, config, created, quota, tables.republishing));
     return new Outcome.BucketReady(incarnations, true);
@@ -128,6 +129,7 @@ final class Buckets {
    */
   void restore(CapturedState captured) {
     incarnations = captured.header().incarnations();
+    tables.showLastIncarnation(incarnations);
     quota.restore(captured.header().quota());
     var before = new TreeMap<>(byName);
     byName.clear();

@@ -4,30 +4,33 @@ import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.state.internal.PrefixIndex;
+import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyFilter;
+import io.holdfast.kv.watch.KeyPrefixes;
+import io.holdfast.kv.watch.KeyTrace;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted key indexes for prefix queries. Each index is built on first use, so other buckets pay
- * nothing; results do not depend on when it was built.
+ * Answers prefix queries on the apply thread.
  *
- * <p>Live keys have a separate index because a busy lock queue leaves thousands of markers per live
- * entry.
+ * <p>Live keys have an index of their own, because a busy lock queue leaves thousands of markers
+ * per live entry. It is built on first use, so other buckets pay nothing; results do not depend on
+ * when.
  */
 final class KeyIndex {
   private final EntryTable table;
-
-  /** All keys with a retained value or marker. */
-  private @Nullable NavigableSet<String> all;
 
   /** The keys whose newest entry is live. */
   private @Nullable NavigableSet<String> live;
@@ -40,22 +43,17 @@ final class KeyIndex {
 
   /** Updates the indexes after the newest entry of {@code key} has changed. */
   void changed(String key) {
-    if (all == null && live == null) {
+    if (live == null) {
       return;
     }
     StoredEntry newest = table.newest(key);
-    note(all, key, newest != null);
     boolean isLive = newest != null && newest.isLive();
-    note(live, key, isLive);
-    prefixes.update(key, isLive ? newest : null);
-  }
-
-  private static void note(@Nullable NavigableSet<String> index, String key, boolean belongs) {
-    if (index != null && belongs) {
-      index.add(key);
-    } else if (index != null) {
-      index.remove(key);
+    if (isLive) {
+      live.add(key);
+    } else {
+      live.remove(key);
     }
+    prefixes.update(key, isLive ? newest : null);
   }
 
   /** Returns the lowest live revision under {@code prefix}, or 0 if none. */
@@ -96,64 +94,60 @@ final class KeyIndex {
 
   private NavigableMap<Long, StoredEntry> scan(String prefix) {
     var found = new TreeMap<Long, StoredEntry>();
+    visitLive(
+        prefix,
+        key -> {
+          add(found, key);
+          return true;
+        });
+    return found;
+  }
+
+  private boolean visitLive(String prefix, Predicate<String> visitor) {
     for (String key : live().tailSet(prefix, true)) {
       if (!key.startsWith(prefix)) {
         break;
       }
-      add(found, key);
+      if (!visitor.test(key)) {
+        return false;
+      }
     }
-    return found;
+    return true;
   }
 
   /** Returns the highest revision of a matching value or marker, or 0 if none. */
   long newestMatching(String filter) {
-    if (KeyFilter.isLiteral(filter)) {
-      StoredEntry newest = table.newest(filter);
-      return newest == null ? 0 : newest.revision();
+    long[] newest = {0};
+    forEachMatch(filter, trace -> newest[0] = Math.max(newest[0], trace.newest().revision()));
+    return newest[0];
+  }
+
+  /** Visits the history of each matching key, in no order. */
+  void forEachMatch(String pattern, Consumer<KeyTrace> action) {
+    var filter = KeyFilter.of(pattern);
+    Consumer<KeyTrace> ifMatching =
+        trace -> {
+          if (filter.matches(trace.key())) {
+            action.accept(trace);
+          }
+        };
+    Collection<String> keys = table.prefixes().candidates(filter, Integer.MAX_VALUE);
+    if (keys == null) {
+      table.forEachTrace(ifMatching);
+    } else {
+      keys.stream().map(table::trace).filter(Objects::nonNull).forEach(ifMatching);
     }
-    var compiled = KeyFilter.of(filter);
-    String prefix = KeyFilter.literalPrefix(filter);
-    long revision = 0;
-    for (String key : all().tailSet(prefix, true)) {
-      if (!key.startsWith(prefix)) {
-        break;
-      }
-      StoredEntry newest = table.newest(key);
-      if (newest != null && compiled.matches(key)) {
-        revision = Math.max(revision, newest.revision());
-      }
-    }
-    return revision;
   }
 
   /**
-   * Returns a superset of the matching live entries in revision order, or null if that would
-   * require visiting more than {@code most} keys or building an index.
+   * Returns the newest entries of a superset of the matching live keys, in no order, or null if
+   * there are more than {@code few}, and another thread had better scan the bucket.
    */
-  @Nullable List<StoredEntry> liveUnder(KeyFilter filter, int most) {
-    var found = new TreeMap<Long, StoredEntry>();
-    int visited = 0;
-    for (String pattern : filter.patterns()) {
-      String prefix = KeyFilter.literalPrefix(pattern);
-      if (prefix.length() == pattern.length()) {
-        visited++;
-        add(found, pattern);
-        continue;
-      }
-      if (live == null || prefix.isEmpty()) {
-        return null;
-      }
-      for (String key : live.tailSet(prefix, true)) {
-        if (!key.startsWith(prefix)) {
-          break;
-        }
-        if (++visited > most) {
-          return null;
-        }
-        add(found, key);
-      }
-    }
-    return List.copyOf(found.values());
+  @Nullable List<StoredEntry> liveUnder(KeyFilter filter, int few) {
+    int most = (int) Math.max(few, Math.min(BucketView.SHORT_SCAN, table.keys() / 8));
+    KeyPrefixes index = live == null ? table.prefixes() : this::visitLive;
+    Collection<String> keys = index.candidates(filter, most);
+    return keys == null ? null : keys.stream().map(table::newest).filter(Objects::nonNull).toList();
   }
 
   private void add(Map<Long, StoredEntry> found, String key) {
@@ -163,32 +157,17 @@ final class KeyIndex {
     }
   }
 
-  private NavigableSet<String> all() {
-    NavigableSet<String> known = all;
-    if (known == null) {
-      known = index(newest -> true);
-      all = known;
-    }
-    return known;
-  }
-
   private NavigableSet<String> live() {
-    NavigableSet<String> known = live;
-    if (known == null) {
-      known = index(StoredEntry::isLive);
-      live = known;
+    if (live == null) {
+      var index = new TreeSet<String>();
+      table.forEachTrace(
+          trace -> {
+            if (trace.newest().isLive()) {
+              index.add(trace.key());
+            }
+          });
+      live = index;
     }
-    return known;
-  }
-
-  private NavigableSet<String> index(Predicate<StoredEntry> wanted) {
-    var index = new TreeSet<String>();
-    table.forEachTrace(
-        trace -> {
-          if (wanted.test(trace.newest())) {
-            index.add(trace.key());
-          }
-        });
-    return index;
+    return live;
   }
 }

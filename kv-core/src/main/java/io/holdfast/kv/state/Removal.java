@@ -5,8 +5,8 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.watch.KeyFilter;
-import io.holdfast.kv.watch.KeyTrace;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -68,18 +68,19 @@ interface Removal {
   }
 
   private static List<StoredEntry> matching(BucketState bucket, String filter) {
-    if (KeyFilter.isLiteral(filter)) {
-      KeyTrace trace = bucket.table.trace(filter);
-      return trace == null ? List.of() : trace.all();
-    }
-    var compiled = KeyFilter.of(filter);
     var matching = new ArrayList<StoredEntry>();
-    bucket.table.forEachEntry(
-        stored -> {
-          if (compiled.matches(stored.key())) {
-            matching.add(stored);
-          }
-        });
+    if (KeyFilter.literalPrefix(filter).isEmpty()) {
+      var compiled = KeyFilter.of(filter);
+      bucket.table.forEachEntry(
+          stored -> {
+            if (compiled.matches(stored.key())) {
+              matching.add(stored);
+            }
+          });
+    } else {
+      bucket.order.forEachMatch(filter, trace -> matching.addAll(trace.all()));
+      matching.sort(Comparator.comparingLong(StoredEntry::revision));
+    }
     return matching;
   }
 }

@@ -15,6 +15,7 @@ import io.holdfast.kv.command.LeaseRefCodec;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.OutcomeCodec;
 import io.holdfast.kv.command.StoredConsumerCodec;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.SourcePosition;
@@ -40,6 +41,7 @@ final class SnapshotReader {
   private @Nullable StoredEntry like;
   private long version;
   private long appliedIndex;
+  private long wallAtLeaseZero;
   private int buckets;
   private long previousRevision;
   private BinaryReader in = new BinaryReader(WHAT, ByteBuffer.allocate(0));
@@ -98,6 +100,7 @@ final class SnapshotReader {
     appliedIndex = in.unsigned();
     long wallNanos = in.fixed64();
     long leaseNanos = in.fixed64();
+    wallAtLeaseZero = wallNanos - leaseNanos;
     long incarnations = in.unsigned();
     long quota = version == 1 ? StateUsage.NO_QUOTA : in.fixed64();
     MemberList members =
@@ -214,7 +217,12 @@ final class SnapshotReader {
     var owner = LeaseRefCodec.readOwner(in);
     var entry =
         new Entry(id, key, kind, reason, value, headers, revision, createdNanos, ttl, owner);
-    var stored = new StoredEntry(entry, like, in.fixed64(), in.unsigned());
+    long leaseNanos = in.fixed64();
+    if (ttl.isFinite() && LockLayout.isLease(headers)) {
+      // A snapshot has only the lease time of a keep-alive.
+      entry = entry.renewedAt(wallAtLeaseZero + leaseNanos);
+    }
+    var stored = new StoredEntry(entry, like, leaseNanos, in.unsigned());
     like = stored;
     return stored;
   }

@@ -25,6 +25,7 @@ final class Tables implements StoreView {
   private volatile QuotaSource quotaSource = QuotaSource.LEGACY;
   private volatile boolean reserveUpgraded;
   private volatile long wallNanos;
+  private volatile long lastIncarnation;
   private volatile LockDelays delays = LockDelays.NONE;
   private volatile @Nullable Throwable failure;
 
@@ -70,6 +71,15 @@ final class Tables implements StoreView {
   @Override
   public Instant time() {
     return Instant.EPOCH.plusNanos(wallNanos);
+  }
+
+  @Override
+  public long lastIncarnation() {
+    return lastIncarnation;
+  }
+
+  void showLastIncarnation(long incarnation) {
+    lastIncarnation = incarnation;
   }
 
   void showTime(long epochNanos) {

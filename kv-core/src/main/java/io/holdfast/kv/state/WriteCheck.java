@@ -8,6 +8,7 @@ import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Refusal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,14 @@ final class WriteCheck {
     this.room = room;
   }
 
+  /** Returns the rejection of a command whose deadline has passed, or null. */
+  static @Nullable Refusal inTime(BucketState bucket, LeaseTime notAfter, ApplyTime now) {
+    return now.leaseNanos() > notAfter.nanos()
+        ? new Refusal(
+            Refusal.Code.TOO_LATE, bucket.id.name(), -1, notAfter.nanos(), now.leaseNanos())
+        : null;
+  }
+
   /**
    * Returns the reason {@code write} is rejected, or null if it is allowed.
    *
@@ -34,12 +43,8 @@ final class WriteCheck {
    * @param write the same write, with its hand-overs replaced by the operations that perform them
    */
   @Nullable Refusal refusal(Command.Write asked, Command.Write write, ApplyTime now) {
-    if (now.leaseNanos() > write.notAfter().nanos()) {
-      return new Refusal(
-          Refusal.Code.TOO_LATE, bucket.id.name(), -1, write.notAfter().nanos(), now.leaseNanos());
-    }
     List<Operation> operations = write.operations();
-    Refusal refusal = null;
+    Refusal refusal = inTime(bucket, write.notAfter(), now);
     for (int i = 0; i < operations.size() && refusal == null; i++) {
       refusal = ttlAllowed(operations.get(i));
     }

@@ -17,6 +17,8 @@ import io.holdfast.kv.watch.StoreView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A store whose state is in this process. Thread-safe.
@@ -102,7 +104,20 @@ public interface LocalStore extends KeyValueStore {
    * @return the entries in revision order; fails with {@link io.holdfast.kv.NotFoundException} if
    *     the bucket does not exist
    */
-  CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters);
+  default CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters) {
+    return liveEntries(bucket, filters, () -> false);
+  }
+
+  /**
+   * Lists like {@link #liveEntries(String, List)}. The scan ends at the request timeout, or fails
+   * with {@link io.holdfast.kv.UnavailableException} once {@code abandoned} is true.
+   */
+  CompletableFuture<Listing<Entry>> liveEntries(
+      String bucket, List<String> filters, BooleanSupplier abandoned);
+
+  /** Lists the live entries whose key is wanted, in a scan like that of {@link #liveEntries}. */
+  CompletableFuture<Listing<Entry>> liveEntriesWhere(
+      String bucket, Predicate<String> wanted, BooleanSupplier abandoned);
 
   /**
    * Reads the history of several keys linearizably, at one revision.

@@ -25,6 +25,7 @@ import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.internal.WriteTurns;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.Sender;
@@ -42,8 +43,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,7 @@ public final class LogBackedStore implements LocalStore {
   private final CallbackExecutor callbacks;
   private final Requests requests;
   private final Reads reads;
+  private final WriteTurns turns;
   private final Capabilities capabilities;
   private final Runnable afterClose;
   private final StoreListener events;
@@ -109,6 +113,7 @@ public final class LogBackedStore implements LocalStore {
     this.callbacks = new CallbackExecutor(scheduler);
     this.requests = new Requests(scheduler, callbacks, requestTimeout);
     this.reads = new Reads(log, state, scheduler, requests, callbacks, events);
+    this.turns = new WriteTurns(scheduler.clock(), requestTimeout);
     this.capabilities =
         new Capabilities(description, true, true, TtlPrecision.MILLIS, log.durability());
     this.afterClose = afterClose;
@@ -215,6 +220,10 @@ public final class LogBackedStore implements LocalStore {
     return log.supportsFormat(format);
   }
 
+  boolean hasPeers() {
+    return log.hasPeers();
+  }
+
   @Override
   public CompletableFuture<Void> readiness() {
     return writeRefusal()
@@ -241,8 +250,15 @@ public final class LogBackedStore implements LocalStore {
   }
 
   @Override
-  public CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters) {
-    return reads.entries(bucket, filters);
+  public CompletableFuture<Listing<Entry>> liveEntries(
+      String bucket, List<String> filters, BooleanSupplier abandoned) {
+    return reads.entries(bucket, filters, abandoned);
+  }
+
+  @Override
+  public CompletableFuture<Listing<Entry>> liveEntriesWhere(
+      String bucket, Predicate<String> wanted, BooleanSupplier abandoned) {
+    return reads.entries(bucket, wanted, abandoned);
   }
 
   @Override
@@ -359,7 +375,7 @@ public final class LogBackedStore implements LocalStore {
   }
 
   private Bucket handle(String name) {
-    return new BucketHandle(name, this, reads);
+    return new BucketHandle(name, this, reads, turns);
   }
 
   private UnavailableException barrierTimeout() {

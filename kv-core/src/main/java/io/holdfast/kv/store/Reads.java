@@ -11,6 +11,7 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Compaction;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.state.LiveEntries;
 import io.holdfast.kv.state.StateMachine;
@@ -26,6 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -167,15 +170,24 @@ final class Reads {
         });
   }
 
-  /** See {@link LocalStore#liveEntries}. */
   CompletableFuture<Listing<Entry>> entries(String bucket, List<String> filters) {
+    return entries(bucket, filters, () -> false);
+  }
+
+  /** See {@link LocalStore#liveEntries}. */
+  CompletableFuture<Listing<Entry>> entries(
+      String bucket, List<String> filters, BooleanSupplier abandoned) {
     if (filters.stream().allMatch(KeyFilter::isLiteral)) {
       return copied(
           RequestKind.LIST, () -> "list of keys " + filters, () -> newestOf(view(bucket), filters));
     }
-    KeyFilter filter = KeyFilter.of(filters);
-    return filtered(
-        log.readBarrier().thenCompose(passed -> log.atOneRevision(() -> live(bucket, filter))));
+    return filtered(bucket, KeyFilter.of(filters), key -> true, abandoned);
+  }
+
+  /** See {@link LocalStore#liveEntriesWhere}. */
+  CompletableFuture<Listing<Entry>> entries(
+      String bucket, Predicate<String> wanted, BooleanSupplier abandoned) {
+    return filtered(bucket, KeyFilter.of(">"), wanted, abandoned);
   }
 
   CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
@@ -195,24 +207,27 @@ final class Reads {
   }
 
   /** Filters large results on a callback thread, since the caller may be an event loop. */
-  private CompletableFuture<Listing<Entry>> filtered(CompletionStage<LiveEntries> copy) {
-    var hopped = new CompletableFuture<LiveEntries>();
+  private CompletableFuture<Listing<Entry>> filtered(
+      String bucket, KeyFilter filter, Predicate<String> wanted, BooleanSupplier abandoned) {
+    CompletionStage<LiveEntries> copy =
+        log.readBarrier().thenCompose(passed -> log.atOneRevision(() -> live(bucket, filter)));
+    var answer = new CompletableFuture<Listing<Entry>>();
     long startNanos = events.begin();
+    BooleanSupplier over = () -> answer.isDone() || abandoned.getAsBoolean();
     copy.whenComplete(
         (found, failure) -> {
           if (failure != null) {
-            hopped.completeExceptionally(failure);
-          } else if (found.isQuick()) {
-            hopped.complete(found);
+            answer.completeExceptionally(Waiting.causeOf(failure));
           } else {
-            callbacks.execute(() -> hopped.complete(found));
+            Executor thread = found.isQuick() ? Runnable::run : callbacks;
+            Futures.forward(
+                CompletableFuture.supplyAsync(() -> found.listing(wanted, over), thread), answer);
           }
         });
     return timed(
         RequestKind.LIST,
         startNanos,
-        requests.withTimeout(
-            Requests.map(hopped, LiveEntries::listing), () -> timedOut(() -> "bucket listing")));
+        requests.withTimeout(answer, () -> timedOut(() -> "bucket listing")));
   }
 
   private <T> CompletableFuture<T> afterBarrier(

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public interface BucketView {
+  /** The most key comparisons that a thread may make while others wait for it. */
+  int SHORT_SCAN = 10_000;
+
   /** Returns the bucket's name and incarnation. */
   BucketId id();
 
@@ -45,6 +48,9 @@ public interface BucketView {
 
   /** Returns the first matching entry at or after revision {@code from}, or null. */
   @Nullable Entry next(long from, String filter);
+
+  /** Returns whether finding all matches from a revision stays near {@link #SHORT_SCAN}. */
+  boolean isShortScan(long from, KeyFilter filter);
 
   /** Returns the retained entries of {@code key}, oldest first. */
   List<Entry> history(String key);

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * A table's entries, indexed by key and revision. Installing a snapshot replaces this object.
  *
  * <p>Only the apply thread may modify it or read its counters. Lookups are thread-safe as specified
- * by {@link KeyTable} and {@link RevisionTree}.
+ * by {@link KeyTable}, {@link SortedKeys} and {@link RevisionTree}.
  */
 final class Contents {
   final KeyTable traces = new KeyTable();
+  final SortedKeys sorted = new SortedKeys();
   final RevisionTree index = new RevisionTree();
 
   private long entries;
@@ -64,6 +65,7 @@ final class Contents {
   void insert(StoredEntry stored) {
     index.put(stored);
     traces.put(new KeyTrace(stored));
+    sorted.add(stored.key());
     keys++;
     deletedKeys += markers(stored);
     entries++;
@@ -94,6 +96,7 @@ final class Contents {
     deletedKeys += (left == null ? 0 : markers(left.newest())) - markers(trace.newest());
     if (left == null) {
       traces.remove(stored.key());
+      sorted.remove(stored.key());
       keys--;
     } else {
       traces.put(left);

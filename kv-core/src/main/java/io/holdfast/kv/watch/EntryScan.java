@@ -15,23 +15,13 @@ interface EntryScan {
   /** Returns the first matching entry in the inclusive revision range, or null. */
   @Nullable StoredEntry next(long from, long to);
 
-  /** Chooses key lookups for literal filters and a revision scan for patterns. */
-  static EntryScan of(KeyFilter filter, KeyTable traces, RevisionTree index) {
-    List<String> keys = filter.literals();
-    if (keys != null && keys.size() <= MAX_LOOKUPS) {
-      return (from, to) -> smallest(keys, traces, from, to);
+  /** Returns a scan of the contents of {@code state}, which also finds later entries. */
+  static EntryScan of(KeyFilter filter, PublishedState state) {
+    Contents contents = state.contents();
+    if (filter.prefixes().isEmpty() && filter.patterns().size() <= MAX_LOOKUPS) {
+      return (from, to) -> smallest(filter.patterns(), contents.traces, from, to);
     }
-    var walk = index.walk();
-    if (filter.matchesEveryKey()) {
-      return walk::next;
-    }
-    return (from, to) -> {
-      StoredEntry found = walk.next(from, to);
-      while (found != null && !filter.matches(found.key())) {
-        found = walk.next(found.revision() + 1, to);
-      }
-      return found;
-    };
+    return filter.matchesEveryKey() ? contents.index.walk()::next : new FilterScan(filter, state);
   }
 
   private static @Nullable StoredEntry smallest(

@@ -131,15 +131,27 @@ public final class EntryTable implements BucketView {
 
   @Override
   public @Nullable Entry next(long from, String filter) {
-    Contents now = contents();
+    PublishedState now = published;
     // Include unpublished entries, which may have displaced a key's only visible entry.
     StoredEntry found =
-        EntryScan.of(KeyFilter.of(filter), now.traces, now.index)
-            .next(Math.max(1, from), Long.MAX_VALUE);
+        EntryScan.of(KeyFilter.of(filter), now).next(Math.max(1, from), Long.MAX_VALUE);
     if (found != null) {
-      awaitPublished(found.revision(), now);
+      awaitPublished(found.revision(), now.contents());
     }
     return found;
+  }
+
+  @Override
+  public boolean isShortScan(long from, KeyFilter filter) {
+    PublishedState now = published;
+    int most = SHORT_SCAN / filter.cost();
+    return Math.min(now.entries(), now.lastRevision() - from) <= most
+        || now.contents().sorted.candidates(filter, most / now.config().history()) != null;
+  }
+
+  /** Returns the keys with a retained entry, published or not. Thread-safe. */
+  public KeyPrefixes prefixes() {
+    return contents().sorted;
   }
 
   @Override
@@ -349,8 +361,7 @@ public final class EntryTable implements BucketView {
   }
 
   EntryScan scan(KeyFilter filter) {
-    Contents now = contents();
-    return EntryScan.of(filter, now.traces, now.index);
+    return EntryScan.of(filter, published);
   }
 
   long firstRevision(PublishedState at) {

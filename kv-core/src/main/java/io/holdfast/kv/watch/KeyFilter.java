@@ -2,8 +2,9 @@ package io.holdfast.kv.watch;
 
 import io.holdfast.kv.internal.Wildcards;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * Key filters prepared for repeated matching. {@code *} matches one token and a final {@code >}
@@ -13,16 +14,25 @@ public final class KeyFilter {
   private static final KeyFilter EVERY_KEY = new KeyFilter(List.of(">"));
 
   private final List<String> patterns;
+  private final Set<String> keys;
+  private final List<String> wildcards;
   private final List<String> literalPrefixes;
   private final boolean everyKey;
 
   private KeyFilter(List<String> patterns) {
     this.patterns = patterns;
-    var prefixes = new ArrayList<String>();
+    this.keys = new HashSet<>();
+    this.wildcards = new ArrayList<>();
+    this.literalPrefixes = new ArrayList<>();
     for (String pattern : patterns) {
-      prefixes.add(literalPrefix(pattern));
+      String prefix = literalPrefix(pattern);
+      if (prefix.length() == pattern.length()) {
+        keys.add(pattern);
+      } else {
+        wildcards.add(pattern);
+        literalPrefixes.add(prefix);
+      }
     }
-    this.literalPrefixes = List.copyOf(prefixes);
     this.everyKey = patterns.contains(">");
   }
 
@@ -53,25 +63,30 @@ public final class KeyFilter {
 
   /** Returns whether {@code key} matches any pattern. */
   public boolean matches(String key) {
-    if (everyKey) {
+    if (everyKey || keys.contains(key)) {
       return true;
     }
-    for (int i = 0; i < patterns.size(); i++) {
-      if (key.startsWith(literalPrefixes.get(i)) && Wildcards.matches(patterns.get(i), key)) {
+    for (int i = 0; i < wildcards.size(); i++) {
+      if (key.startsWith(literalPrefixes.get(i)) && Wildcards.matches(wildcards.get(i), key)) {
         return true;
       }
     }
     return false;
   }
 
-  /** Returns the matching keys, or null if any pattern has a wildcard. */
-  @Nullable List<String> literals() {
-    for (String pattern : patterns) {
-      if (!isLiteral(pattern)) {
-        return null;
-      }
-    }
-    return patterns;
+  /** Returns the patterns without a wildcard. Do not modify. */
+  Set<String> keys() {
+    return keys;
+  }
+
+  /** Returns the literal prefix of each pattern with a wildcard. Do not modify. */
+  List<String> prefixes() {
+    return literalPrefixes;
+  }
+
+  /** Returns the most comparisons that {@link #matches} makes for one key. */
+  public int cost() {
+    return everyKey ? 1 : Math.max(1, wildcards.size());
   }
 
   /** Returns whether {@code pattern} has no wildcard. */

@@ -21,6 +21,9 @@ public interface StoreView {
   /** Returns all bucket names in sorted order. */
   List<String> bucketNames();
 
+  /** Returns the highest incarnation that any bucket has had, including deleted ones. */
+  long lastIncarnation();
+
   /** Returns the total usage and the quota. */
   StateUsage usage();
 

@@ -67,7 +67,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     VarHandle.fullFence();
     PublishedState now = table.published();
     this.contents = now.contents();
-    this.scan = EntryScan.of(filter, contents.traces, contents.index);
+    this.scan = EntryScan.of(filter, now);
     this.start = CursorStart.of(options.start(), now);
     this.position = start.position();
     this.pendingCount = new PendingCount(this::count);

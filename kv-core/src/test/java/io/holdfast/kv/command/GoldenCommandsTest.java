@@ -7,6 +7,7 @@ import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Republish;
@@ -133,6 +134,10 @@ class GoldenCommandsTest {
     commands.put("expire", new Command.Expire(129, 1_000));
     commands.put(
         "compact", new Command.Compact(129, new Command.PurgeEntries("locks", "a.b", 300, 0)));
+    commands.put("create-bucket-at", new Command.CreateBucketAt(BucketConfig.of("locks"), 300));
+    var renewal = new LeaseKeeper.Renewal(LEASE, new Ttl(1_500_000_000L), 300);
+    commands.put(
+        "keep-alive", new Command.KeepAlive("locks", List.of(renewal), true, LeaseTime.NEVER));
     return commands;
   }
 

@@ -308,13 +308,25 @@ class LogBackedStoreTest {
     bucket.put("few.b", "1");
     bucket.delete("few.a");
 
-    var listing = store.liveEntries("b", List.of("few.*"));
+    var listing = store.liveEntries("b", List.of("*.a", "*.b"));
     assertFalse(listing.isDone(), "sifting must not run on the thread that asked");
     time.runReady();
 
     assertEquals(List.of("few.b"), listing.join().items().stream().map(Entry::key).toList());
     assertEquals(1_003, listing.join().revision());
     assertFailed(NotFoundException.class, store.liveEntries("none", List.of(">")));
+  }
+
+  @Test
+  void shouldEndAScanWhoseCallerHasGivenUp() throws InterruptedException {
+    for (int i = 0; i < 1_000; i++) {
+      bucket.put("many." + i, "1");
+    }
+    var listing = store.liveEntries("b", List.of("many.*"), () -> true);
+
+    time.runReady();
+
+    assertFailed(UnavailableException.class, listing);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.holdfast.locks.fencing;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -71,7 +72,7 @@ public final class FenceHeaders {
           "header '"
               + NAME
               + "' is not a fencing token (decimal <incarnation>.<revision>): '"
-              + (value.length() <= SHOWN ? value : value.substring(0, SHOWN) + "…")
+              + Excerpt.of(value, SHOWN)
               + "'");
     }
   }

@@ -40,7 +40,9 @@ public final class StaleTokenException extends HoldfastException {
 
   private static String explain(String resource, FencingToken token, FencingToken newest) {
     if (token.incarnation() == newest.incarnation()) {
-      return "the lock was granted to another holder; acquire it again and retry";
+      return "the lock was granted to another holder; acquire it again and retry. If several locks or"
+          + " jobs fence this resource, give each a resource of its own, or run the jobs with"
+          + " JobOptions.onLeader() or holdfast.jobs.spread=false";
     }
     String remove =
         resource.startsWith(FENCE_ROW)

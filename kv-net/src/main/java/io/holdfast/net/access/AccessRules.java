@@ -30,8 +30,6 @@ public final class AccessRules {
   /** Rules that accept every client without authentication. */
   public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of(), null, false, TIMEOUT);
 
-  private static final List<String> ANY_INBOX = List.of("_INBOX.*", "_INBOX.*.*");
-
   private final Map<String, User> users;
 
   /** Users with the password that they had before, by the same key as in {@link #users}. */
@@ -215,20 +213,6 @@ public final class AccessRules {
   /** {@return how long a client may take to authenticate} */
   public Duration timeout() {
     return timeout;
-  }
-
-  /** {@return the sorted names of restricted users who can subscribe to other users' inboxes} */
-  @Internal
-  public List<String> inboxReaders() {
-    if (users.size() < 2) {
-      return List.of();
-    }
-    return users.values().stream()
-        .filter(user -> !user.permissions().isAll())
-        .filter(user -> ANY_INBOX.stream().anyMatch(user.permissions()::maySubscribe))
-        .map(User::name)
-        .sorted()
-        .toList();
   }
 
   boolean mapCertificates() {

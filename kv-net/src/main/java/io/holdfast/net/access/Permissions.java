@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The subjects that a user may publish and subscribe to.
+ * The subjects that a user may publish and subscribe to. A user with any restriction receives no
+ * replies to other clients, and their requests to the store only under an allow rule that names
+ * them, such as {@code $KV.audit.>}.
  *
  * @param publish the rules for publishing
  * @param subscribe the rules for subscribing
@@ -18,7 +20,6 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
   /** Permissions without restrictions. */
   public static final Permissions ALL = new Permissions(SubjectRules.ALL, SubjectRules.ALL, false);
 
-  private static final String INBOX = "_INBOX.";
   private static final String TRANSACTIONS = "$HOLDFAST.API.TXN.";
 
   /**
@@ -88,16 +89,25 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
    * @return whether the user may subscribe to it
    */
   public boolean maySubscribe(String pattern) {
-    return subscribe.permitPattern(pattern) || (ownInboxes && namesOneInbox(pattern));
+    return (subscribe.permitPattern(pattern)
+            || (ownInboxes && PrivateSubjects.namesOneInbox(pattern)))
+        && hiddenFrom(pattern).stream().noneMatch(hidden -> Subjects.covers(hidden, pattern));
   }
 
-  private static boolean namesOneInbox(String pattern) {
-    if (!pattern.startsWith(INBOX)) {
-      return false;
-    }
-    int end = pattern.indexOf('.', INBOX.length());
-    String id = pattern.substring(INBOX.length(), end < 0 ? pattern.length() : end);
-    return Subjects.isLiteral(id);
+  /**
+   * Lists what a subscription must not receive.
+   *
+   * @param pattern the subscription's subject
+   * @return the deny rules, and the requests and replies of other clients that the pattern matches
+   */
+  public List<String> deniedTo(String pattern) {
+    var denied = new ArrayList<>(subscribe.deny());
+    denied.addAll(hiddenFrom(pattern));
+    return denied;
+  }
+
+  private List<String> hiddenFrom(String pattern) {
+    return isAll() ? List.of() : PrivateSubjects.hiddenFrom(pattern, subscribe.allow());
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes the parts of a server request other than its subject: the reply subject, and the
+ * Authorizes the parts of a server request other than its subject: the reply subject, and the keys,
  * subjects and streams named in its body or headers. This prevents access to one bucket from
  * reaching another. Only restricted users need this check.
  *
@@ -50,6 +50,11 @@ public final class RequestScope {
   private static boolean permits(Permissions user, String subject, Message message) {
     if (subject.startsWith(KEYS)) {
       return !rollsUpAll(message) || user.mayPublishAll(bucketOf(subject) + ".>");
+    }
+    if (subject.startsWith(API)
+        && !user.publish().deny().isEmpty()
+        && DeniedKeys.areReachedBy(user.publish(), subject, body(message))) {
+      return false;
     }
     if (subject.startsWith("CONSUMER.", API.length())) {
       return permitsDelivery(user, body(message));
@@ -100,7 +105,8 @@ public final class RequestScope {
     for (Object origin : origins) {
       if (origin instanceof Map<?, ?> named
           && named.get("name") instanceof String stream
-          && !user.mayPublish(API + "STREAM.MSG.GET." + stream)) {
+          && (!user.mayPublish(API + "STREAM.MSG.GET." + stream)
+              || DeniedKeys.denyCopying(user.publish(), stream))) {
         return false;
       }
     }

@@ -3,11 +3,13 @@ package io.holdfast.net.connection;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Identity;
+import io.holdfast.net.protocol.internal.ExtensionNames;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +25,7 @@ public final class Clients {
 
   private final Greeting greeting;
   private final Set<Client> all = ConcurrentHashMap.newKeySet();
+  private final Set<Client> spares = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
   private volatile List<String> alternatives = List.of();
   private volatile boolean lameDuck;
@@ -38,6 +41,7 @@ public final class Clients {
   }
 
   void remove(Client client) {
+    spares.remove(client);
     if (all.remove(client)) {
       perAddress.computeIfPresent(client.from(), (from, many) -> many == 1 ? null : many - 1);
     }
@@ -60,10 +64,46 @@ public final class Clients {
     return counts;
   }
 
-  /** Returns whether a connection limit is exceeded. {@code client} must already be registered. */
-  boolean exceedsLimit(Client client, ConnectionLimits limits) {
-    return all.size() > limits.maxConnections()
-        || perAddress.getOrDefault(client.from(), 0) > limits.maxPerAddress();
+  /**
+   * Closes a spare connection if {@code client}, which must already be registered, exceeds a limit.
+   * Returns false if it does and there is none to close.
+   */
+  boolean makeRoom(Client client, ConnectionLimits limits) {
+    boolean crowded = perAddress.getOrDefault(client.from(), 0) > limits.maxPerAddress();
+    if (!crowded && all.size() <= limits.maxConnections()) {
+      return true;
+    }
+    Iterator<Client> candidates = spares.iterator();
+    while (candidates.hasNext()) {
+      Client spare = candidates.next();
+      // Another event loop may take the same spare, so only a successful removal counts.
+      if ((!crowded || spare.from().equals(client.from())) && spares.remove(spare)) {
+        evict(spare);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Keeps the last quarter of each limit free of spares, so that few have to be evicted. */
+  void declareSpare(Client client, boolean spare, ConnectionLimits limits) {
+    if (!spare) {
+      spares.remove(client);
+    } else if (all.contains(client)
+        && spares.add(client)
+        && (isNear(all.size(), limits.maxConnections())
+            || isNear(perAddress.getOrDefault(client.from(), 0), limits.maxPerAddress()))) {
+      evict(client);
+    }
+  }
+
+  private static boolean isNear(int count, int limit) {
+    return count > limit * 3L / 4;
+  }
+
+  private void evict(Client spare) {
+    remove(spare);
+    spare.connection().execute(() -> spare.connection().fail(ExtensionNames.SPARE_EVICTED));
   }
 
   /** Sends the initial {@code INFO}. Must run on the client's event loop. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,8 @@ final class Connection implements Receiver, Backlogs.Reader {
   private boolean flushScheduled;
   private boolean handshakeCompleted;
   private boolean checksHealth;
+  private boolean comparesNodes;
+  private Consumer<Boolean> onSpare = spare -> {};
 
   /**
    * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
@@ -252,6 +255,24 @@ final class Connection implements Receiver, Backlogs.Reader {
   /** Returns whether the client checks health, as Holdfast's own does. Event loop only. */
   boolean isHoldfastClient() {
     return checksHealth;
+  }
+
+  /** Sets what hears whether this is a spare connection. Call before any frame is handled. */
+  void onSpare(Consumer<Boolean> listener) {
+    onSpare = listener;
+  }
+
+  /** Records what a client with links to several nodes uses this one for. Event loop only. */
+  void declareSpare(boolean spare) {
+    comparesNodes = true;
+    onSpare.accept(spare);
+  }
+
+  /** Closes the connection, unless the client leaves a silent watch's node by itself. */
+  void sendWatcherAway() {
+    if (!comparesNodes) {
+      closeAfterFlush();
+    }
   }
 
   /** See {@link Reply#sendAway}. Event loop only. */

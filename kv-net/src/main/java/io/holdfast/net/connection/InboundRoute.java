@@ -158,6 +158,11 @@ final class InboundRoute {
     }
 
     @Override
+    public boolean isAbandoned() {
+      return !route.isOpen();
+    }
+
+    @Override
     public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> work) {
       return router.bulkBudget().scan(route, work);
     }

@@ -84,6 +84,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
     ServerTls encryption = tls.get();
     addFrames(channel.pipeline(), client, encryption);
     clients.add(client);
+    connection.onSpare(spare -> clients.declareSpare(client, spare, limits));
     events.accepted(channel.pipeline(), SESSION);
     // Defer the first write, because the channel becomes active only after this method returns.
     connection.loop().execute(() -> begin(channel.pipeline(), client));
@@ -131,7 +132,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
 
   private void begin(ChannelPipeline pipeline, Client client) {
     var tlsGate = (TlsGate) pipeline.get(TLS_GATE);
-    if (clients.exceedsLimit(client, limits)) {
+    if (!clients.makeRoom(client, limits)) {
       if (tlsGate == null) {
         clients.sendInitialInfo(client);
       }

@@ -2,11 +2,8 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.command.BinaryReader;
 import io.holdfast.kv.command.BinaryWriter;
-import io.holdfast.net.access.Permissions;
-import io.holdfast.net.access.SubjectRules;
 import io.holdfast.net.protocol.Message;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +57,7 @@ final class RouteCodec {
   }
 
   static Subscription subscription(BinaryReader in, Receiver receiver) {
-    return new Subscription(
-        receiver,
-        in.string(),
-        optional(in),
-        "",
-        new Permissions(
-            SubjectRules.NONE, new SubjectRules(List.of(">"), in.list(in::string)), false));
+    return new Subscription(receiver, in.string(), optional(in), in.list(in::string));
   }
 
   private static @Nullable String optional(BinaryReader in) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Router {
+  /** An inbox has at least a prefix and a random ID. */
+  private static final int INBOX_TOKENS = 2;
+
   private final SubjectIndex<Subscription> subscriptions = new SubjectIndex<>();
   private final BulkBudget bulkBudget = new BulkBudget(Clock.SYSTEM);
   private final AtomicInteger subscribed = new AtomicInteger();
@@ -101,23 +104,47 @@ public final class Router {
     return Interest.among(matches);
   }
 
-  /** Returns the current receivers of {@code subject}. */
-  public Interest interest(String subject) {
-    return Interest.among(matches(subject, null));
+  /**
+   * Returns the current receivers of what the server sends to a client's inbox. Inboxes can have
+   * any prefix, so a restricted user counts as the owner only if its subscription names the inbox,
+   * and no other names it more exactly (guarantee G40).
+   */
+  public Interest interest(String inbox) {
+    List<Subscription> matches = matches(inbox, null);
+    int owner = specificityOfOwner(matches);
+    matches.removeIf(match -> match.isRestricted() && match.specificity() < owner);
+    return Interest.among(matches);
   }
 
-  /** Delivers a server-generated message to its subscribers. */
+  private static int specificityOfOwner(List<Subscription> matches) {
+    int highest = INBOX_TOKENS;
+    for (Subscription match : matches) {
+      highest = Math.max(highest, match.specificity());
+    }
+    return highest;
+  }
+
+  /** Delivers a server-generated message to an {@linkplain #interest inbox}. */
   public void send(Message message) {
     interest(message.subject()).deliver(message);
   }
 
+  /** Delivers a server-generated event to all its subscribers. */
+  public void broadcast(Message event) {
+    Interest.among(matches(event.subject(), null)).deliver(event);
+  }
+
   /**
-   * Delivers a reply only to clients of this node that could have made the request (guarantee G40).
-   * Other nodes do not report the rights of their subscribers.
+   * Delivers a reply to the connection that made the request, and to users without restrictions
+   * (guarantee G40). A reply of the extension, such as a backup, stays on this node, because nodes
+   * of release 0.12.0 do not report which subscribers are restricted.
    */
-  void sendPrivately(Message reply, Permissions requester) {
+  void reply(Message reply, Connection requester, boolean extension) {
     List<Subscription> matches = matches(reply.subject(), null);
-    matches.removeIf(match -> !match.hasRightsOf(requester));
+    matches.removeIf(
+        match ->
+            match.connection() != requester
+                && (match.isRestricted() || (extension && match.connection().route() != null)));
     Interest.among(matches).deliver(reply);
   }
 
@@ -152,6 +179,9 @@ public final class Router {
   private static void noteHealthCheck(Connection from, Message message) {
     if (message.subject().equals(ExtensionNames.INFO)) {
       from.markCheckingHealth();
+      Headers.ofBlock(message.headers())
+          .first(ExtensionNames.LINK)
+          .ifPresent(use -> from.declareSpare(use.equals(ExtensionNames.SPARE)));
     }
   }
 

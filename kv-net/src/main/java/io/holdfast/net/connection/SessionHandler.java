@@ -61,7 +61,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       return;
     }
     if (frame instanceof ClientFrame.Violation violation) {
-      violations.report(connection.id(), ctx.channel().remoteAddress(), violation.text());
+      violations.report(connection.id(), ctx.channel().remoteAddress(), violation.description());
     }
     session.accept(frame);
     liveness.markActive();

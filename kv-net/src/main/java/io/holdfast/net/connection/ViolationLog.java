@@ -14,7 +14,7 @@ final class ViolationLog {
 
   private final LogRate rate = new LogRate();
 
-  /** Reports a violation. {@code text} is the error sent to the client, or null if none was. */
+  /** Reports a violation. {@code text} describes it, or is null for a malformed frame. */
   void report(int connection, SocketAddress address, @Nullable String text) {
     if (rate.tryAcquire()) {
       log.info(

@@ -22,6 +22,7 @@ final class EntryJson {
       }
     }
     body.number("created_ns", entry.createdEpochNanos());
+    body.optionalNumber("renewed_ns", entry.renewedEpochNanos(), entry.createdEpochNanos());
     body.optionalNumber("ttl_ms", TtlMillis.of(entry.ttl()), 0);
     entry.owner().ifPresent(owner -> body.text("lease", owner.toString()));
     body.optionalBytes("headers", entry.headers().block());
@@ -46,16 +47,17 @@ final class EntryJson {
           default -> throw fields.wrong("reason", "client, expired or lease_ended");
         };
     return new Entry(
-        bucket,
-        fields.text("key"),
-        kind,
-        reason,
-        fields.bytes("value"),
-        Headers.ofBlock(fields.bytes("headers")),
-        fields.number("revision"),
-        fields.number("created_ns", 0),
-        TtlMillis.read(fields),
-        fields.optionalText("lease").map(LeaseRef::parse).orElse(null));
+            bucket,
+            fields.text("key"),
+            kind,
+            reason,
+            fields.bytes("value"),
+            Headers.ofBlock(fields.bytes("headers")),
+            fields.number("revision"),
+            fields.number("created_ns", 0),
+            TtlMillis.read(fields),
+            fields.optionalText("lease").map(LeaseRef::parse).orElse(null))
+        .renewedAt(fields.number("renewed_ns", 0));
   }
 
   /** Estimates the encoded size of an entry, including base64 overhead. */

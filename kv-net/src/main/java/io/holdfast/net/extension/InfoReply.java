@@ -48,14 +48,15 @@ public record InfoReply(
 
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
-    return toReply("");
+    return toReply("", SeenCheck.REACHED);
   }
 
-  /** Also encodes the ID of the server's data directory, unless that is empty. */
-  Bytes toReply(String directoryId) {
+  /** Also encodes the ID of the server's data directory, unless that is empty, and {@code seen}. */
+  Bytes toReply(String directoryId, SeenCheck seen) {
     return JsonBody.of(
         body ->
-            body.number("version", version)
+            seen.write(body)
+                .number("version", version)
                 .text("durability", durability.name().toLowerCase(Locale.ROOT))
                 .text("description", description)
                 .optionalFlag("unready", !ready)

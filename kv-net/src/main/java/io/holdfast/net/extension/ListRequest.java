@@ -2,7 +2,8 @@ package io.holdfast.net.extension;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyRange;
-import io.holdfast.kv.Names;
+import io.holdfast.kv.internal.ListingFilters;
+import io.holdfast.kv.internal.SimilarKeys;
 import io.holdfast.net.extension.internal.RangeJson;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
@@ -18,8 +19,7 @@ import java.util.List;
 public record ListRequest(List<String> filters, boolean values, boolean history) {
   /** Copies and validates the filters. An empty list selects all keys. */
   public ListRequest {
-    filters = filters.isEmpty() ? List.of(">") : List.copyOf(filters);
-    filters.forEach(Names::checkFilter);
+    filters = filters.isEmpty() ? List.of(">") : ListingFilters.checked(filters);
   }
 
   /** Encodes this request as JSON. */
@@ -31,6 +31,12 @@ public record ListRequest(List<String> filters, boolean values, boolean history)
   public static Bytes toBody(List<KeyRange> ranges) {
     var listing = new ListRequest(ranges.stream().map(KeyRange::filter).toList(), true, false);
     return JsonBody.of(body -> RangeJson.write(listing.write(body), ranges));
+  }
+
+  /** Encodes a request for the entries of similar keys. */
+  public static Bytes toBody(SimilarKeys similar) {
+    return JsonBody.of(
+        body -> new ListRequest(List.of(), true, false).write(body).texts("like", similar.keys()));
   }
 
   /** Encodes a request for the digest of the matching entries. */

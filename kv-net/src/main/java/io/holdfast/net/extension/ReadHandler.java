@@ -9,6 +9,7 @@ import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.SimilarKeys;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.EntryTable;
@@ -100,6 +101,12 @@ final class ReadHandler {
         found -> encode(bucket, found, values, List.of(), reply), readers);
   }
 
+  CompletionStage<Bytes> similar(String bucket, SimilarKeys similar, Reply reply) {
+    return reply
+        .scan(() -> store.liveEntriesWhere(bucket, similar::matches, reply::isAbandoned))
+        .thenComposeAsync(found -> encode(bucket, found, true, List.of(), reply), readers);
+  }
+
   CompletionStage<Bytes> digest(String bucket, List<String> filters, Reply reply) {
     return live(bucket, filters, reply)
         .thenApplyAsync(ListingDigest::of, readers)
@@ -115,7 +122,7 @@ final class ReadHandler {
     // A wildcard may scan the whole bucket, however small the reply is.
     return filters.stream().allMatch(KeyFilter::isLiteral)
         ? store.liveEntries(bucket, filters)
-        : reply.scan(() -> store.liveEntries(bucket, filters));
+        : reply.scan(() -> store.liveEntries(bucket, filters, reply::isAbandoned));
   }
 
   private CompletionStage<Bytes> encode(

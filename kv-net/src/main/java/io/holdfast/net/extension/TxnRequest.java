@@ -40,11 +40,16 @@ public record TxnRequest(Transaction transaction, MessageId id, long timeoutMill
     List<Operation> operations =
         fields.objects("operations").stream().map(OperationJson::read).toList();
     MessageId id = id(fields);
+    long timeoutMillis = timeoutMillis(fields);
+    return new TxnRequest(new Transaction(conditions, operations), id, timeoutMillis);
+  }
+
+  static long timeoutMillis(JsonFields fields) {
     long timeoutMillis = fields.number("timeout_ms", 0);
     if (timeoutMillis < 0) {
       throw fields.wrong("timeout_ms", "0 or positive");
     }
-    return new TxnRequest(new Transaction(conditions, operations), id, timeoutMillis);
+    return timeoutMillis;
   }
 
   static MessageId id(JsonFields fields) {

@@ -146,13 +146,14 @@ public final class JetStream implements AutoCloseable {
     listings.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     var sourcing = new SourceManager(store, loops.next());
     sourcing.start();
-    var recovery = new ConsumerRecovery(reads, consumers, router, () -> selectLoop(loops));
+    var recovery =
+        new ConsumerRecovery(reads, consumers, router, () -> selectLoop(loops), listings);
     var allConsumers = new ClusterConsumers(cluster, recovery);
     var durables = new DurableConsumers(store, cluster, consumers, router, listings);
     var streams =
         new StreamApi(
             store, reads, consumers, allConsumers, cluster, router, sourcing, scans, maxReplicas);
-    var messages = new MessageApi(store, reads);
+    var messages = new MessageApi(store, reads, scans);
     var consumerApi =
         new ConsumerApi(
             reads,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.Excerpt;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -217,8 +218,6 @@ public final class JsonFields {
       return value instanceof List ? "an array" : "an object";
     }
     String text = value.toString();
-    return "'"
-        + (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "…" : text)
-        + "'";
+    return "'" + Excerpt.of(text, MAX_QUOTED_CHARS) + "'";
   }
 }

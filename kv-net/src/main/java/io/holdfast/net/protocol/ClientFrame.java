@@ -25,7 +25,13 @@ public sealed interface ClientFrame {
 
   /**
    * A protocol violation, after which input is discarded. {@code text} is the error to send, or
-   * null to close silently.
+   * null to close silently. {@code limit} names the exceeded limit, if any. It is only logged,
+   * because NATS clients know the errors by their text.
    */
-  record Violation(@Nullable String text) implements ClientFrame {}
+  record Violation(@Nullable String text, String limit) implements ClientFrame {
+    /** Returns the text for the log, or null for a malformed frame. */
+    public @Nullable String description() {
+      return limit.isEmpty() ? text : text + "; " + limit;
+    }
+  }
 }

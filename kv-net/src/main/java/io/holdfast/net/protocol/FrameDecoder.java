@@ -48,7 +48,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       state = State.CLOSED;
       pendingPublish = null;
       in.skipBytes(in.readableBytes());
-      out.add(new ClientFrame.Violation(violation.text()));
+      out.add(violation.frame());
     }
   }
 
@@ -73,7 +73,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         in.indexOf(start, start + Math.min(available, limits.maxControlLine() + 2), (byte) '\n');
     if (lineFeed < 0) {
       if (available > limits.maxControlLine() + 1) {
-        throw new ProtocolViolation(ProtocolViolation.CONTROL_LINE_TOO_LONG);
+        throw ProtocolViolation.controlLineOver(limits.maxControlLine());
       }
       if (available > 0
           && !Verb.mayBegin(in, start, withoutCarriageReturn(in, start, start + available))) {
@@ -83,7 +83,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     }
     int length = withoutCarriageReturn(in, start, lineFeed);
     if (length > limits.maxControlLine()) {
-      throw new ProtocolViolation(ProtocolViolation.CONTROL_LINE_TOO_LONG);
+      throw ProtocolViolation.controlLineOver(limits.maxControlLine());
     }
     int verbLength = 0;
     while (verbLength < length && !ControlLine.isBlank(in.getByte(start + verbLength))) {
@@ -147,7 +147,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       throws ProtocolViolation {
     int totalBytes = ControlLine.size(size);
     if (totalBytes > maxPayload) {
-      throw new ProtocolViolation(ProtocolViolation.PAYLOAD_TOO_LARGE);
+      throw ProtocolViolation.payloadOver(maxPayload, maxPayload < limits.maxPayload());
     }
     if (headerBytes > totalBytes) {
       throw ProtocolViolation.silent();

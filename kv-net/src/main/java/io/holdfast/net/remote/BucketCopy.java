@@ -3,12 +3,14 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Republish;
 import io.holdfast.kv.UnavailableException;
@@ -28,6 +30,8 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -47,15 +51,21 @@ public final class BucketCopy {
    * @param entries the number of values and markers written
    * @param lastRevision the target's last revision
    * @param revisionsKept whether the entries kept their revisions and times, as they do on Holdfast
-   * @param warnings what was not copied
+   * @param warnings the settings that were not copied
+   * @param gaps why the copy lacks entries that the source has; empty if it is complete
    * @hidden
    */
   public record Result(
-      long entries, long lastRevision, boolean revisionsKept, List<String> warnings) {}
+      long entries,
+      long lastRevision,
+      boolean revisionsKept,
+      List<String> warnings,
+      List<String> gaps) {}
 
   private final RemoteStore from;
   private final RemoteStore to;
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<String> gaps = new LinkedHashSet<>();
   private long copied;
 
   /** Prepares a copy between two stores from {@link RemoteStore#connect}. */
@@ -75,20 +85,54 @@ public final class BucketCopy {
     boolean keepsRevisions = to.capabilities().transactions();
     var writer = new CopyWriter(to.requester(), target, keepsRevisions);
     long before = source.status().lastRevision();
-    long last = writer.finish(copyEntries(source, writer, progress));
+    long last =
+        writer.finish(
+            replay(source, WatchOptions.Start.HISTORY, entry -> copy(entry, writer, progress)));
     if (prepared.isEmpty()) {
       to.updateBucket(config.toBuilder().replicas(target.status().config().replicas()).build());
     }
+    findGaps(source, before, target);
+    return new Result(copied, last, keepsRevisions, List.copyOf(warnings), List.copyOf(gaps));
+  }
+
+  private void copy(Entry entry, CopyWriter writer, LongConsumer progress)
+      throws InterruptedException {
+    if (entry.owner().isPresent()) {
+      gaps.add("keys owned by a lease cannot be copied: stop their owners");
+    } else {
+      writer.add(entry);
+      progress.accept(++copied);
+    }
+  }
+
+  /** An entry that has expired in the source too is no gap, nor is the marker of its expiry. */
+  private void findGaps(Bucket source, long before, Bucket target) throws InterruptedException {
     long kept = target.status().entries();
-    if (kept < copied) {
-      warnings.add(
-          "the copy holds only %s of the %s entries: the others expired or exceed its history or size limit"
+    BucketStatus now = source.status();
+    var expired = new AtomicLong();
+    if (now.lastRevision() != before) {
+      var written = new AtomicBoolean(now.lastRevision() < before);
+      if (!written.get()) {
+        replay(
+            source,
+            WatchOptions.Start.from(before + 1),
+            entry -> {
+              if (entry.isMarker() && entry.reason() == MarkerReason.EXPIRED) {
+                expired.incrementAndGet();
+              } else {
+                written.set(true);
+              }
+            });
+      }
+      if (written.get()) {
+        gaps.add("the source changed during the copy: stop its writers");
+      }
+    }
+    if (kept < Math.min(copied, now.entries() - expired.get())) {
+      gaps.add(
+          "the target holds only %s of the %s entries: create it with a higher history, TTL or size limit"
               .formatted(kept, copied));
     }
-    if (source.status().lastRevision() != before) {
-      warnings.add("the source changed during the copy, so its newest changes may be missing");
-    }
-    return new Result(copied, last, keepsRevisions, List.copyOf(warnings));
   }
 
   private BucketConfig settings(Bucket source, String name) throws InterruptedException {
@@ -182,11 +226,15 @@ public final class BucketCopy {
     }
   }
 
-  /** Returns the source revision up to which the copy is complete. */
-  private long copyEntries(Bucket source, CopyWriter writer, LongConsumer progress)
+  private interface EntrySink {
+    void accept(Entry entry) throws InterruptedException;
+  }
+
+  /** Passes on the source's entries, and returns the revision up to which they are complete. */
+  private static long replay(Bucket source, WatchOptions.Start start, EntrySink sink)
       throws InterruptedException {
     var events = new Events(new ArrayBlockingQueue<>(BUFFERED_ENTRIES));
-    Watch watch = source.watch(WatchOptions.all().from(WatchOptions.Start.HISTORY), events);
+    Watch watch = source.watch(WatchOptions.all().from(start), events);
     try {
       while (true) {
         Object event = events.queue().poll(STALL_SECONDS, TimeUnit.SECONDS);
@@ -198,12 +246,7 @@ public final class BucketCopy {
               ? failure
               : new UnavailableException("the source sent nothing for " + STALL_SECONDS + " s");
         }
-        if (entry.owner().isPresent()) {
-          warnings.add("keys owned by a lease were not copied");
-        } else {
-          writer.add(entry);
-          progress.accept(++copied);
-        }
+        sink.accept(entry);
       }
     } finally {
       watch.close();

@@ -80,12 +80,34 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    * @return the connected client
    * @throws io.holdfast.kv.UnavailableException if no server is reachable
    * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
+   * @throws InvalidArgumentException if the URLs lead to two stores
    * @throws InterruptedException if interrupted; no connection is left open
    */
   public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
     ConnectionSettings settings = options.connectionSettings();
-    Transport transport = ReconnectingTransport.connect(settings);
+    return over(ReconnectingTransport.connect(settings), settings, scheduler);
+  }
+
+  /**
+   * Connects like {@link #connect}, but accepts URLs that lead to two stores, in order to report
+   * them.
+   *
+   * @param options the servers and connection settings
+   * @param scheduler runs callbacks and timeouts; the caller must close it
+   * @return the connected client
+   * @throws InterruptedException if interrupted; no connection is left open
+   */
+  @Internal
+  public static RemoteCluster connectToAny(RemoteOptions options, Scheduler scheduler)
+      throws InterruptedException {
+    ConnectionSettings settings = options.connectionSettings();
+    return over(ReconnectingTransport.connectToAny(settings), settings, scheduler);
+  }
+
+  private static RemoteCluster over(
+      Transport transport, ConnectionSettings settings, Scheduler scheduler) {
+    RemoteOptions options = settings.options();
     var requester = new Requester(transport, scheduler, options, options.listener());
     transport.addListener(requester);
     return new RemoteCluster(settings, transport, requester);

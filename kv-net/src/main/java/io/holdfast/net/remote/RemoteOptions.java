@@ -300,8 +300,8 @@ public final class RemoteOptions {
      * above the request timeout disables resending. A value above 1.5 seconds also delays the
      * failover from a silent server, unless a lease requires it sooner.
      *
-     * <p>A Holdfast server answers every request of its wire extension. Its reads and large writes
-     * are therefore resent only after an error or on a new connection.
+     * <p>A Holdfast server answers every request of its wire extension. Its reads and writes are
+     * therefore resent only after an error or on another connection.
      *
      * @param limit the timeout; the default is 1.5 seconds
      * @return this builder
@@ -508,8 +508,8 @@ public final class RemoteOptions {
     }
 
     /**
-     * Stays on the randomly chosen node instead of following the leader, to spread many connections
-     * or watches over a cluster.
+     * Stays on the randomly chosen node instead of following the leader, to spread the requests of
+     * many clients over a cluster.
      *
      * @return this builder
      */

@@ -194,7 +194,6 @@ public final class NatsServer implements AutoCloseable {
     events.opened(
         new ServerListener.Counts(clients::count, router::subscriptions, jetStream::consumers));
     serverInfo.boundTo(address);
-    warnOfInboxReaders(options.access());
     return new NatsServer(
         options,
         loops,
@@ -256,17 +255,6 @@ public final class NatsServer implements AutoCloseable {
     }
     gate.rules(access);
     clients.recheck(gate);
-    warnOfInboxReaders(access);
-  }
-
-  private static void warnOfInboxReaders(AccessRules access) {
-    List<String> readers = access.inboxReaders();
-    if (!readers.isEmpty()) {
-      log.warn(
-          "The restricted users {} can subscribe to _INBOX.> and so see what other users read:"
-              + " give them 'buckets', and no 'subscribe' rule that covers all inboxes",
-          readers);
-    }
   }
 
   /**

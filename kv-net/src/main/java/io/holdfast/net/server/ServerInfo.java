@@ -56,6 +56,7 @@ record ServerInfo(
     }
     Map<String, Object> extension = new LinkedHashMap<>();
     extension.put("version", EXTENSION_VERSION);
+    extension.put("spares", true);
     if (!clusterId.isEmpty()) {
       extension.put("cluster_id", clusterId);
     }

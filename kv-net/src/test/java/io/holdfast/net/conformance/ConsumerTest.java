@@ -156,6 +156,16 @@ class ConsumerTest {
     }
   }
 
+  @Test
+  void shouldLimitTheLengthOfAConsumersSubjects() throws IOException {
+    String subject = "d".repeat((16 << 10) + 1);
+
+    for (String config :
+        List.of("'deliver_subject':'%s'", "'deliver_subject':'_D','filter_subject':'%s'")) {
+      assertEquals("500/10052", wire.request(CREATE, body(config.formatted(subject))).errorCodes());
+    }
+  }
+
   private static String filters(int count) {
     return IntStream.range(0, count)
         .mapToObj(i -> "'$KV.B.k" + i + "'")

@@ -38,6 +38,14 @@ class PermissionTest {
                   "x",
                   publishing("$JS.ACK.KV_MINE.d.>").and(Map.of("MINE", BucketRight.READ))),
               User.withPassword("provisioner", "x", publishing("$JS.API.CONSUMER.*.KV_MINE.d")),
+              User.withPassword("listener", "x", publishing("events.>")),
+              User.withPassword(
+                  "tap",
+                  "x",
+                  new Permissions(
+                      SubjectRules.NONE,
+                      new SubjectRules(List.of(">", "$KV.MINE.>"), List.of()),
+                      false)),
               user("MANAGE", BucketRight.MANAGE),
               User.withPassword(
                   "news",
@@ -215,6 +223,52 @@ class PermissionTest {
     String told = client.untilPong();
 
     assertEquals(3, told.split("Permissions Violation for Subscription", -1).length - 1, told);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"_INBOX", "_OWN", "our.inboxes"})
+  void shouldHideTheRequestsAndRepliesOfOthersFromARestrictedUser(String prefix)
+      throws IOException {
+    RawClient listener = login("listener").send("SUB > 1\r\nSUB " + prefix + ".> 2\r\n");
+    assertEquals(prefix.equals("_INBOX"), listener.untilPong().contains("Permissions Violation"));
+    String replies = prefix + ".id.1";
+    admin.send("SUB " + prefix + ".id.* 2\r\n");
+    String watch =
+        "{\"stream_name\":\"KV_MINE\",\"config\":{\"deliver_subject\":\"" + prefix + ".id.2\"}}";
+
+    done(ask(admin, "$KV.MINE.k", replies, "secret"));
+    done(ask(admin, "$JS.hub.API.$KV.MINE.k", replies, "secret"));
+    done(ask(admin, "$HOLDFAST.API.GET.MINE", replies, "{\"v\":1,\"key\":\"k\"}"));
+    assertEquals("secret", ask(admin, "$JS.API.DIRECT.GET.KV_MINE.$KV.MINE.k", replies, ""));
+    String first = ask(admin, "$JS.API.CONSUMER.CREATE.KV_MINE", replies, watch);
+    assertTrue(List.of(first, admin.message().payload()).contains("secret"));
+    admin.send("PUB $JS.ACK.KV_MINE.d.1.1.1.1.0 0\r\n\r\nPUB $JS.FC.KV_MINE.d.1 0\r\n\r\n");
+    admin.send("PUB events.done 0\r\n\r\n");
+
+    assertEquals("events.done", listener.message().subject());
+    assertEquals("", listener.untilPong());
+  }
+
+  @Test
+  void shouldHideAReplyFromARestrictedUserWhoKnowsTheInbox() throws IOException {
+    RawClient listener = login("listener").send("SUB _INBOX.admin 1\r\n");
+    listener.untilPong();
+
+    assertEquals("value", ask(admin, "$JS.API.DIRECT.GET.KV_MINE.$KV.MINE.k", "_INBOX.admin", ""));
+
+    assertEquals("", listener.untilPong());
+  }
+
+  @Test
+  void shouldDeliverOnlyTheRequestsThatAnAllowRuleNames() throws IOException {
+    RawClient tap = login("tap").send("SUB $KV.MINE.> 1\r\nSUB $KV.THEIRS.> 2\r\nSUB > 3\r\n");
+    assertTrue(tap.untilPong().contains("Subscription to \"$KV.THEIRS.>\""));
+
+    done(ask(admin, "$KV.THEIRS.k", "_INBOX.admin", "theirs"));
+    done(ask(admin, "$KV.MINE.k", "_INBOX.admin", "mine"));
+
+    assertEquals("mine", tap.message().payload());
+    assertEquals("", tap.untilPong());
   }
 
   @Test

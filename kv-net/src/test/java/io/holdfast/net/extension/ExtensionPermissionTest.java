@@ -151,6 +151,7 @@ class ExtensionPermissionTest {
           List.of(
               probe(Need.LIST_OPEN, subject, ",'filters':['open.>'],'values':true"),
               probe(Need.LIST_SECRET, subject, ""),
+              probe(Need.LIST_SECRET, subject, ",'filters':['open.>'],'like':['secret.s']"),
               probe(Need.LIST_SECRET, subject, ",'filters':['open.o','*.s']"),
               probe(Need.LIST_SECRET, subject, ",'filters':['secret.s'],'history':true"));
       case TXN -> transactions();
@@ -187,6 +188,10 @@ class ExtensionPermissionTest {
     secretConditions()
         .forEach(test -> probes.add(transaction(Need.TEST_SECRET, List.of(test), open)));
     probes.add(transaction(Need.WRITE_OPEN, bucketConditions(), open));
+    String keepAlive =
+        ",'keep_alive':[{'lease':'open.o@1','ttl_ms':1},{'lease':'KEY@1','ttl_ms':1}]";
+    probes.add(probe(Need.WRITE_OPEN, EXTENSION + "TXN.B", keepAlive.replace("KEY", "open.p")));
+    probes.add(probe(Need.WRITE_SECRET, EXTENSION + "TXN.B", keepAlive.replace("KEY", "secret.s")));
     return probes;
   }
 
@@ -299,7 +304,8 @@ class ExtensionPermissionTest {
 
   @Test
   void shouldHideTransactionsFromASubscriberWhoIsDeniedTheirKeys() throws Exception {
-    try (var server = serve(denySubscription("$KV.B.secret.>"));
+    var rules = new SubjectRules(List.of("_INBOX.>", "$HOLDFAST.>"), List.of("$KV.B.secret.>"));
+    try (var server = serve(new Permissions(SubjectRules.ALL, rules, false));
         var subscriber = login(server);
         var writer = login(server)) {
       subscriber.send("SUB $HOLDFAST.> 2\r\n").untilPong();

@@ -94,7 +94,9 @@ class FrameDecoderFuzzTest {
     return frames.stream()
         .map(
             frame ->
-                frame instanceof ClientFrame.Violation ? new ClientFrame.Violation("any") : frame)
+                frame instanceof ClientFrame.Violation
+                    ? new ClientFrame.Violation("any", "")
+                    : frame)
         .toList();
   }
 

@@ -136,7 +136,7 @@ class FrameDecoderTest {
     channel.writeInbound(
         Unpooled.wrappedBuffer(new byte[] {'S', 'U', 'B', ' ', (byte) 0xc3, ' ', '1', '\r', '\n'}));
 
-    assertEquals(new ClientFrame.Violation(null), channel.readInbound());
+    assertEquals(new ClientFrame.Violation(null, ""), channel.readInbound());
   }
 
   @Test
@@ -150,11 +150,15 @@ class FrameDecoderTest {
   @Tag("W25")
   void shouldAcceptTheLongestControlLineAndRefuseOneByteMore() {
     String longest = "SUB " + "a".repeat(4096 - 6) + " 1";
+    var tooLong =
+        List.of(
+            new ClientFrame.Violation(
+                "maximum control line exceeded", "max_control_line is 4096 bytes"));
 
     assertEquals(1, decode(List.of(longest + "\r\n")).size());
     assertTrue(decode(List.of(longest + "\r\n")).get(0) instanceof ClientFrame.Subscribe);
-    assertEquals(violation("maximum control line exceeded"), decode(List.of(longest + "2\r\n")));
-    assertEquals(violation("maximum control line exceeded"), decode(List.of(longest + "234")));
+    assertEquals(tooLong, decode(List.of(longest + "2\r\n")));
+    assertEquals(tooLong, decode(List.of(longest + "234")));
   }
 
   @Test
@@ -164,20 +168,24 @@ class FrameDecoderTest {
 
     assertEquals(1, decode(List.of(connect + "PUB a 1048576\r\n")).size());
     assertEquals(
-        new ClientFrame.Violation("Maximum Payload Violation"),
+        new ClientFrame.Violation("Maximum Payload Violation", "max_payload is 1048576 bytes"),
         decode(List.of(connect + "PUB a 1048577\r\n")).get(1));
     assertEquals(
-        new ClientFrame.Violation("Maximum Payload Violation"),
+        new ClientFrame.Violation("Maximum Payload Violation", "max_payload is 1048576 bytes"),
         decode(List.of(connect + "PUB a 99999999999999999999\r\n")).get(1));
     assertEquals(
-        new ClientFrame.Violation("Maximum Payload Violation"),
+        new ClientFrame.Violation("Maximum Payload Violation", "max_payload is 1048576 bytes"),
         decode(List.of(connect + "HPUB a 4294967296 4294967298\r\n")).get(1));
   }
 
   @Test
   @Tag("W25")
   void shouldApplyASmallerPayloadLimitBeforeTheConnectCommand() {
-    assertEquals(violation("Maximum Payload Violation"), decode(List.of("PUB a 16385\r\n")));
+    assertEquals(
+        List.of(
+            new ClientFrame.Violation(
+                "Maximum Payload Violation", "the limit before CONNECT is 16384 bytes")),
+        decode(List.of("PUB a 16385\r\n")));
   }
 
   @Test
@@ -218,7 +226,7 @@ class FrameDecoderTest {
   }
 
   private static List<ClientFrame> violation(@Nullable String text) {
-    return List.of(new ClientFrame.Violation(text));
+    return List.of(new ClientFrame.Violation(text, ""));
   }
 
   private static ClientFrame publish(

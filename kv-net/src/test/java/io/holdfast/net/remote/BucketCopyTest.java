@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,11 +15,13 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.Command;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +77,7 @@ class BucketCopyTest {
       first.local().submit(new Command.PurgeEntries("B", "removed", Long.MAX_VALUE, 0)).get();
 
       assertEquals(
-          new BucketCopy.Result(5, 8, true, List.of()),
+          new BucketCopy.Result(5, 8, true, List.of(), List.of()),
           new BucketCopy(from, to).run(source, "B", done -> {}));
 
       assertEquals(history(source, true), history(to.bucket("B"), true));
@@ -105,14 +108,68 @@ class BucketCopyTest {
   }
 
   @Test
-  void shouldWarnIfTheTargetDropsEntries() throws Exception {
+  void shouldReportAGapIfTheSourceIsWrittenDuringTheCopy() throws Exception {
+    try (var fixture = new RemoteFixture();
+        var store = fixture.connect()) {
+      Bucket source = filled(store);
+      Bucket writer = fixture.local().bucket(source.name());
+
+      var result =
+          new BucketCopy(store, store)
+              .run(
+                  source,
+                  "C",
+                  done -> {
+                    if (done == 1) {
+                      writer
+                          .putAsync("late", Bytes.utf8("x"), WriteOptions.DEFAULT)
+                          .toCompletableFuture()
+                          .join();
+                    }
+                  });
+
+      assertEquals(List.of("the source changed during the copy: stop its writers"), result.gaps());
+    }
+  }
+
+  @Test
+  void shouldReportNoGapForEntriesThatExpireDuringTheCopy() throws Exception {
+    try (var fixture = new RemoteFixture();
+        var store = fixture.connect()) {
+      Bucket source =
+          store.createBucket(
+              BucketConfig.builder("B")
+                  .ttl(Duration.ofSeconds(1))
+                  .limitMarkerTtl(Duration.ofHours(1))
+                  .build());
+      long written = source.put("brief", "x");
+
+      var result =
+          new BucketCopy(store, store)
+              .run(
+                  source,
+                  "C",
+                  done ->
+                      assertDoesNotThrow(
+                          () ->
+                              Eventually.until(
+                                  Duration.ofSeconds(20),
+                                  "the expiry",
+                                  () -> source.status().lastRevision() > written)));
+
+      assertEquals(List.of(), result.gaps());
+    }
+  }
+
+  @Test
+  void shouldReportAGapIfTheTargetDropsEntries() throws Exception {
     try (var fixture = new RemoteFixture();
         var store = fixture.connect()) {
       store.createBucket(BucketConfig.builder("C").history(1).build());
 
       var result = new BucketCopy(store, store).run(filled(store), "C", done -> {});
 
-      assertTrue(result.warnings().toString().contains("only 3 of the 5"), result.toString());
+      assertTrue(result.gaps().toString().contains("only 3 of the 5"), result.toString());
     }
   }
 
@@ -176,7 +233,7 @@ class BucketCopyTest {
 
       assertEquals(history(source, true), history(holdfast.bucket("B"), true));
       assertEquals(history(source, false), history(nats.bucket("C"), false));
-      assertEquals(new BucketCopy.Result(5, 5, false, List.of()), back);
+      assertEquals(new BucketCopy.Result(5, 5, false, List.of(), List.of()), back);
     }
   }
 }

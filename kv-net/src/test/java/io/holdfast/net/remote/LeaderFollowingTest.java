@@ -2,6 +2,7 @@ package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
@@ -14,6 +15,8 @@ import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
 import io.holdfast.testkit.Eventually;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,13 +41,25 @@ class LeaderFollowingTest {
   private final NatsServer one = serve();
   private final NatsServer other = serve();
   private volatile @Nullable NatsServer leader;
+  private volatile @Nullable NatsServer lastWriter;
 
   private NatsServer serve() {
     var options = ServerOptions.builder().port(0).build();
     var own = new AtomicReference<NatsServer>();
+    InvocationHandler recording =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("submit")) {
+            lastWriter = own.get();
+          }
+          return method.invoke(state, arguments);
+        };
+    var store =
+        (LocalStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LocalStore.class}, recording);
     var service =
-        new ExtensionService(state, readers, options.maxPayload(), () -> leaderAsToldBy(own.get()));
-    NatsServer server = NatsServer.start(options, state, service);
+        new ExtensionService(store, readers, options.maxPayload(), () -> leaderAsToldBy(own.get()));
+    NatsServer server = NatsServer.start(options, store, service);
     own.set(server);
     return server;
   }
@@ -74,11 +89,15 @@ class LeaderFollowingTest {
     other.advertise(order);
   }
 
-  private static void awaitAt(NatsServer node, NatsServer left) throws Exception {
+  /** Writes until {@code node} is the one that serves the client's requests. */
+  private void awaitAt(NatsServer node, Bucket bucket, List<String> written) throws Exception {
     Eventually.until(
         LONG,
-        "the client is not with the leader alone",
-        () -> node.connections() == 1 && left.connections() == 0);
+        "the client does not use the leader",
+        () -> {
+          put(bucket, written);
+          return node.equals(lastWriter);
+        });
   }
 
   @Test
@@ -94,16 +113,10 @@ class LeaderFollowingTest {
       List<String> heard = new CopyOnWriteArrayList<>();
       Watch watch = bucket.watch(WatchOptions.all(), entry -> heard.add(entry.key()));
       try {
-        awaitAt(one, other);
-
-        lead(other);
         List<String> written = new ArrayList<>();
-        while (other.connections() == 0) {
-          put(bucket, written);
-        }
-        awaitAt(other, one);
-        put(bucket, written);
-
+        awaitAt(one, bucket, written);
+        lead(other);
+        awaitAt(other, bucket, written);
         Eventually.until(LONG, "the watch misses puts", () -> heard.size() >= written.size());
         assertEquals(written, heard);
       } finally {
@@ -120,10 +133,10 @@ class LeaderFollowingTest {
             .build();
     lead(one);
     try (var store = RemoteStore.connect(options)) {
-      awaitAt(one, other);
+      Bucket bucket = store.createBucket(BucketConfig.of("B"));
+      assertEquals(one, lastWriter);
       lead(other);
-      awaitAt(other, one);
-      assertEquals(1, store.createBucket(BucketConfig.of("B")).put("k", "v"));
+      awaitAt(other, bucket, new ArrayList<>());
     }
     assertFalse(RemoteOptions.to("nats://a", "nats://b").ignoreLeader().build().followsLeader());
   }
@@ -137,7 +150,7 @@ class LeaderFollowingTest {
                 RemoteOptions.to("nats://" + addressOf(other), "nats://" + addressOf(third))
                     .build())) {
       store.createBucket(BucketConfig.of("B"));
-      assertEquals(0, one.connections());
+      assertNotEquals(one, lastWriter);
     }
   }
 

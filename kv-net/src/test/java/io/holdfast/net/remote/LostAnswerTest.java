@@ -71,92 +71,78 @@ class LostAnswerTest {
    * Loses the answer to what {@code call} sends, lets the next ones pass, and waits for the
    * outcome.
    */
-  private <T> T withLostAnswer(Replies treatment, Supplier<CompletionStage<T>> call)
-      throws InterruptedException {
-    proxy.replies(treatment);
+  private <T> T withLostAnswer(Supplier<CompletionStage<T>> call) throws InterruptedException {
+    proxy.replies(Replies.CUT);
     CompletionStage<T> outcome = call.get();
     proxy.awaitAffected();
     proxy.replies(Replies.PASS);
     return Waiting.on(outcome);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldApplyAPutOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
+  @Test
+  void shouldApplyAPutOnceWhenTheReplyIsLost() throws InterruptedException {
     long revision =
-        withLostAnswer(
-            treatment, () -> bucket.putAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
+        withLostAnswer(() -> bucket.putAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
 
     assertEquals(1, revision);
     assertEquals(1, served.local().bucket("B").status().lastRevision());
   }
 
-  /** A large value is sent again only on a new connection. */
   @Test
   void shouldWriteALargeValueOnceWhenTheReplyIsLost() throws InterruptedException {
     Bytes large = Bytes.wrap(new byte[200_000]);
 
-    long revision =
-        withLostAnswer(Replies.CUT, () -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
+    long revision = withLostAnswer(() -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
 
     assertEquals(1, revision);
     assertEquals(1, served.local().bucket("B").status().lastRevision());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldReportACreateAsSuccessfulWhenTheFirstReplyIsLost(Replies treatment)
-      throws InterruptedException {
+  @Test
+  void shouldReportACreateAsSuccessfulWhenTheFirstReplyIsLost() throws InterruptedException {
     long revision =
-        withLostAnswer(
-            treatment, () -> bucket.createAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
+        withLostAnswer(() -> bucket.createAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
 
     assertEquals(1, revision);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldApplyAnUpdateOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
+  @Test
+  void shouldApplyAnUpdateOnceWhenTheReplyIsLost() throws InterruptedException {
     long first = bucket.put("k", "1");
 
     long second =
-        withLostAnswer(
-            treatment, () -> bucket.updateAsync("k", Bytes.utf8("2"), first, WriteOptions.DEFAULT));
+        withLostAnswer(() -> bucket.updateAsync("k", Bytes.utf8("2"), first, WriteOptions.DEFAULT));
 
     assertEquals(first + 1, second);
     assertEquals(2, served.local().bucket("B").status().lastRevision());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldApplyADeleteOnceWhenTheReplyIsLost(Replies treatment) throws InterruptedException {
+  @Test
+  void shouldApplyADeleteOnceWhenTheReplyIsLost() throws InterruptedException {
     long first = bucket.put("k", "1");
 
-    assertEquals(first + 1, withLostAnswer(treatment, () -> bucket.deleteAsync("k", first)));
+    assertEquals(first + 1, withLostAnswer(() -> bucket.deleteAsync("k", first)));
     assertEquals(2, served.local().bucket("B").status().lastRevision());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCommitATransactionOnceWhenTheReplyIsLost(Replies treatment)
-      throws InterruptedException {
+  @Test
+  void shouldCommitATransactionOnceWhenTheReplyIsLost() throws InterruptedException {
     var both =
         Transaction.when(new Condition.KeyAbsent("a"))
             .then(Operation.Put.of("a", Bytes.utf8("1")))
             .then(Operation.Put.of("b", Bytes.utf8("2")))
             .build();
 
-    var result = withLostAnswer(treatment, () -> bucket.commitAsync(both));
+    var result = withLostAnswer(() -> bucket.commitAsync(both));
 
     assertEquals(1, assertInstanceOf(Committed.class, result).firstRevision());
     assertEquals(2, served.local().bucket("B").status().lastRevision());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldRepeatTheOriginalRejectionOnRetry(Replies treatment) throws InterruptedException {
+  @Test
+  void shouldRepeatTheOriginalRejectionOnRetry() throws InterruptedException {
     bucket.put("k", "1");
-    proxy.replies(treatment);
+    proxy.replies(Replies.CUT);
     CompletionStage<Long> create = bucket.createAsync("k", Bytes.utf8("2"), WriteOptions.DEFAULT);
     proxy.awaitAffected();
     // If the retry were evaluated again, it would find the key absent and create it.

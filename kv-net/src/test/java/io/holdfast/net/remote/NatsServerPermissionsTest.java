@@ -68,6 +68,9 @@ class NatsServerPermissionsTest {
 
     /** A new connection subscribes to its replies with its first request. */
     @Override
+    public void linksChanged() {}
+
+    @Override
     public void reconnected() {
       var unused = link.request(new Transport.Outgoing("$JS.API.INFO", Bytes.EMPTY));
     }
@@ -109,7 +112,7 @@ authorization { users = [{user: app, password: p, permissions: {publish: ["$JS.>
       var options =
           RemoteFixture.optionsFor(server.url()).user("app", "p").jetStreamDomain("hub").build();
       Transport link = ReconnectingTransport.connect(options.connectionSettings());
-      link.subscribe("$HOLDFAST.>", unanswered -> {});
+      link.route(true).subscribe("$HOLDFAST.>", unanswered -> {});
       try (var store = RemoteStore.over(link, options)) {
         store.createBucket(BucketConfig.of("B")).put("k", "v");
         assertEquals(List.of("k"), store.bucket("B").keys().items());

@@ -11,6 +11,7 @@ import io.holdfast.net.remote.RemoteOptions.BreakerOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -56,7 +57,7 @@ class RemoteOptionsTest {
   void shouldJitterAndDoubleTheBackoffUpToItsMaximum() {
     var pauses =
         ConnectionSettings.backoff(
-            options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());
+            options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build(), new Random(1));
 
     assertTrue(pauses(pauses, 1).stream().allMatch(millis -> millis >= 50 && millis <= 150));
     assertTrue(pauses(pauses, 3).stream().allMatch(millis -> millis >= 200 && millis <= 600));

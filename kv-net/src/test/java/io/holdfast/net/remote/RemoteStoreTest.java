@@ -23,11 +23,13 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.SimilarKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +70,19 @@ class RemoteStoreTest {
     assertEquals("hello", entry.value().utf8());
     assertEquals(revision, entry.revision());
     assertEquals(served.local().bucket("B").get("a.b").orElseThrow(), entry);
+  }
+
+  @Test
+  void shouldListOnlySimilarKeys() throws InterruptedException {
+    for (String key : List.of("a.to-host", "a.from", "A.TO_HOST.0.x", "a.toHost.x", "a.tohost")) {
+      bucket.put(key, "v");
+    }
+    long revision = bucket.delete("a.tohost");
+
+    var found = Waiting.on(new SimilarKeys(List.of("a.toHost")).listIn(bucket));
+
+    assertEquals(bucket.entries("a.to-host", "A.TO_HOST.0.x").items(), found.items());
+    assertEquals(revision, found.revision());
   }
 
   @Test

@@ -41,7 +41,7 @@ class ServerLimitsTest {
       assertEquals(1, info.get("proto"));
       assertEquals(1024 * 1024, info.get("max_payload"));
       assertEquals(served.port(), info.get("port"));
-      assertEquals(Map.of("version", 1), info.get("holdfast"));
+      assertEquals(Map.of("version", 1, "spares", true), info.get("holdfast"));
       assertTrue(String.valueOf(info.get("version")).startsWith("2.12."));
       assertTrue(info.get("client_id") instanceof Integer id && id > 0);
       client.readTimeout(Duration.ofMillis(200));

@@ -3,6 +3,7 @@ package io.holdfast.node.internal;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.log.LogClock;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.watch.StoreView;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Observes the conditions that only this node can report. Thread-safe. */
 public final class NodeFindings {
   private static final Log logger = Log.of(NodeFindings.class);
-  private static final Duration MAX_LEAD = Duration.ofMinutes(5);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final String name;
@@ -81,15 +81,20 @@ public final class NodeFindings {
   private Optional<String> timeAhead() {
     Instant time = store.time();
     Instant now = scheduler.clock().wallTime();
-    if (!time.isAfter(now.plus(MAX_LEAD)) || (link != null && !link.leader().equals(link.self()))) {
+    if (!time.isAfter(now.plus(LogClock.MAX_LEAD))
+        || (link != null && !link.leader().equals(link.self()))) {
       return Optional.empty();
     }
+    String tokens =
+        store.lastIncarnation() > now.plus(LogClock.MAX_LEAD).toEpochMilli()
+            ? "A bucket has taken its fencing tokens from such a time, so pass --token-floor at any"
+                + " restore or recovery"
+            : "A restore or recovery of the present data asks for --token-floor";
     return Optional.of(
         ("The store's time, %s, is ahead of the leader's clock, %s: a clock was ahead, or this one"
                 + " is behind. Until then, new entries carry that time, which misleads compaction by"
-                + " age, 'kv copy' with a TTL and the report of long-held locks, and new buckets take"
-                + " their fencing tokens from it. Take a new backup, and pass --token-floor at any"
-                + " restore or recovery")
-            .formatted(time.truncatedTo(ChronoUnit.SECONDS), now.truncatedTo(ChronoUnit.SECONDS)));
+                + " age, 'kv copy' with a TTL and the report of long-held locks. %s")
+            .formatted(
+                time.truncatedTo(ChronoUnit.SECONDS), now.truncatedTo(ChronoUnit.SECONDS), tokens));
   }
 }

@@ -6,15 +6,19 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,7 @@ public final class Cluster implements ClusterControl {
   private final MemberListUpdater edits;
   private final PeerClient peerClient;
   private final PeerFormats formats;
+  private final PeerClocks clocks;
   private final Reconciler reconciler;
   private final ClusterDesk desk;
   private final PendingRemovals removals;
@@ -47,18 +52,19 @@ public final class Cluster implements ClusterControl {
       Supplier<String> id,
       AddressBook book,
       ClusterLog log,
-      @Nullable InetSocketAddress ownAddress) {
+      @Nullable InetSocketAddress ownAddress,
+      Clock clock) {
     this.directories = directories;
     this.id = id;
     this.book = book;
     this.log = log;
     this.edits = new MemberListUpdater(book, log);
     this.peerClient = new PeerClient(log);
-    this.formats =
-        new PeerFormats(
-            peer -> !isFormerSelf(peer) && log.voters().reaches(peer), peerClient::send);
+    Predicate<Member> connected = peer -> !isFormerSelf(peer) && log.voters().reaches(peer);
+    this.formats = new PeerFormats(connected, peerClient::send);
+    this.clocks = new PeerClocks(clock, connected, peerClient::send);
     this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
-    this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
+    this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming, clock);
     this.removals = new PendingRemovals(log, peerClient, desk);
     this.diskTransfer = new DiskLeaderTransfer(book, log, peerClient, desk);
     this.stepDown = new SlowDiskStepDown(book, log, peerClient);
@@ -81,6 +87,7 @@ public final class Cluster implements ClusterControl {
       }
     }
     formats.poll(peers());
+    clocks.poll(peers());
     diskTransfer.poll();
     reconciler.poll();
     removals.poll();
@@ -132,11 +139,31 @@ public final class Cluster implements ClusterControl {
   }
 
   /**
-   * Returns whether the last answer of every member and voter was that it reads the formats of this
+   * Returns whether the last answer of every member and voter was that it reads a format of this
    * release. Unlike {@link #allSupport}, this works while a node is down.
    */
-  public boolean isUpgraded() {
-    return formats.allUpgraded(peers());
+  public boolean supports(int format) {
+    return format <= PeerFormats.FORMAT ? formats.allUpgraded(peers()) : clocks.allReport(peers());
+  }
+
+  /**
+   * Returns the latest time that the clocks of a majority of the voters have reached, or null if
+   * too few are known or this node is not leader. Never blocks.
+   */
+  public @Nullable WallTime majorityTime() {
+    return clocks.majorityTime(log.self(), log.voters().logged());
+  }
+
+  /** Returns whether all {@code voters} respond, and run this node's release. Never fails. */
+  public CompletableFuture<Boolean> runOneRelease(Set<Member> voters) {
+    List<Member> others = voters.stream().filter(each -> !each.equals(log.self())).toList();
+    String own = desk.health().release();
+    return peerClient
+        .health(others)
+        .thenApply(
+            all ->
+                all.size() == others.size()
+                    && all.values().stream().allMatch(each -> each.release().equals(own)));
   }
 
   /** A healed node would dial itself for the voter that it replaces. */

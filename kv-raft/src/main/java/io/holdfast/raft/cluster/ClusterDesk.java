@@ -3,8 +3,11 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.internal.Release;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -21,6 +24,7 @@ public final class ClusterDesk {
   private final MemberListUpdater edits;
   private final Supplier<Set<Member>> voters;
   private final Supplier<Set<Member>> coming;
+  private final Clock clock;
   private final String release;
   private volatile String clients = "";
 
@@ -28,7 +32,9 @@ public final class ClusterDesk {
       ClusterLog log,
       MemberListUpdater edits,
       Supplier<Set<Member>> voters,
-      Supplier<Set<Member>> coming) {
+      Supplier<Set<Member>> coming,
+      Clock clock) {
+    this.clock = clock;
     this.voters = voters;
     this.coming = coming;
     this.log = log;
@@ -68,9 +74,12 @@ public final class ClusterDesk {
     if (question instanceof PeerQuestion.HaveMoved moved) {
       return hasMoved(moved);
     }
+    if (question instanceof PeerQuestion.GetClock) {
+      return CompletableFuture.completedFuture(new Answer.Time(WallTime.of(clock.wallTime())));
+    }
     if (question instanceof PeerQuestion.CheckFormat check) {
       return CompletableFuture.completedFuture(
-          check.format() <= PeerFormats.NEWEST
+          check.format() <= Command.CreateBucketAt.FORMAT
               ? new Answer.Done()
               : new Answer.Refused(true, "state format " + check.format() + " is not supported"));
     }

@@ -3,6 +3,7 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.command.BinaryReader;
 import io.holdfast.kv.command.BinaryWriter;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.raft.engine.Member;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -27,6 +28,9 @@ public sealed interface PeerQuestion {
 
   /** Succeeds if the node supports a state format. Nodes without format 6 reject this request. */
   record CheckFormat(int format) implements PeerQuestion {}
+
+  /** Requests the time on the node's clock. Nodes without format 9 reject this request. */
+  record GetClock() implements PeerQuestion {}
 
   /** Requests a leadership transfer to {@code to}. */
   record LetLead(Member to) implements PeerQuestion {}
@@ -86,6 +90,9 @@ public sealed interface PeerQuestion {
     /** The request succeeded. */
     record Done() implements Answer {}
 
+    /** The time on a node's clock. */
+    record Time(WallTime now) implements Answer {}
+
     /** A node's maximum heap size. */
     record Heap(long bytes) implements Answer {}
 
@@ -125,6 +132,8 @@ public sealed interface PeerQuestion {
       out.varint(check.format());
     } else if (this instanceof GetHealth) {
       out.u8(7);
+    } else if (this instanceof GetClock) {
+      out.u8(8);
     } else {
       out.u8(1);
     }
@@ -149,7 +158,8 @@ public sealed interface PeerQuestion {
           case 5 -> new GetHeap();
           case 6 -> new CheckFormat(in.unsignedInt());
           case 7 -> new GetHealth();
-          default -> throw in.unknown("kind", 1, kind, "1 to 7");
+          case 8 -> new GetClock();
+          default -> throw in.unknown("kind", 1, kind, "1 to 8");
         };
     in.end();
     return question;
@@ -180,6 +190,9 @@ public sealed interface PeerQuestion {
     } else if (answer instanceof Answer.Heap heap) {
       out.u8(4);
       out.varint(heap.bytes());
+    } else if (answer instanceof Answer.Time time) {
+      out.u8(6);
+      out.fixed64(time.now().epochNanos());
     } else {
       out.u8(2);
     }
@@ -214,7 +227,8 @@ public sealed interface PeerQuestion {
           case 2 -> new Answer.Done();
           case 3 -> new Answer.Refused(in.bool(), in.string());
           case 4 -> new Answer.Heap(in.unsigned());
-          default -> throw in.unknown("kind", 1, kind, "1 to 5");
+          case 6 -> new Answer.Time(new WallTime(in.fixed64()));
+          default -> throw in.unknown("kind", 1, kind, "1 to 6");
         };
     in.end();
     return answer;

@@ -1,6 +1,7 @@
 package io.holdfast.raft.cluster;
 
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Voters;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class Reconciler {
   private static final Log logger = Log.of(Reconciler.class);
 
+  private static final int IDLE_POLLS = 8;
+
   private final AddressBook book;
   private final ClusterLog log;
   private final MemberListUpdater edits;
@@ -29,6 +32,8 @@ final class Reconciler {
   private final @Nullable InetSocketAddress ownAddress;
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile String lastFailure = "";
+  private long lastApplied;
+  private int idlePolls;
 
   /** The previous voters, while a change may be in progress. */
   private volatile Set<Member> before = Set.of();
@@ -76,6 +81,7 @@ final class Reconciler {
   /** Starts the next step unless one is running. Never blocks. */
   void poll() {
     if (!busy.compareAndSet(false, true)) {
+      writeIfIdle();
       return;
     }
     boolean begun = false;
@@ -85,6 +91,20 @@ final class Reconciler {
       if (!begun) {
         busy.set(false);
       }
+    }
+  }
+
+  /**
+   * JRaft notices that a node has caught up only when that node acknowledges an entry, and misses
+   * an acknowledgment between two rounds. An idle cluster would then wait for ever.
+   */
+  private void writeIfIdle() {
+    long applied = log.appliedIndex();
+    idlePolls = applied == lastApplied ? idlePolls + 1 : 0;
+    lastApplied = applied;
+    if (idlePolls == IDLE_POLLS && !before.containsAll(coming)) {
+      idlePolls = 0;
+      var unused = log.submit(Command.Expire.in(log.term()));
     }
   }
 

@@ -17,6 +17,7 @@ public final class LinkedNodeOptions extends NodeOptions {
   private volatile BooleanSupplier candidate = () -> false;
   private volatile BooleanSupplier leader = () -> false;
   private volatile IntSupplier voteMillis = () -> 0;
+  private volatile IntSupplier catchUpMargin = () -> 0;
   private final AtomicLong resignedTerm = new AtomicLong();
   private boolean configured;
 
@@ -52,6 +53,16 @@ public final class LinkedNodeOptions extends NodeOptions {
   /** Adds {@code millis} to the election timeout, for the time spent storing a vote. */
   public void allowForVotes(IntSupplier millis) {
     voteMillis = millis;
+  }
+
+  /** Sets the source of the number of entries that a new voter may lack. */
+  public void catchUpWithin(IntSupplier entries) {
+    catchUpMargin = entries;
+  }
+
+  @Override
+  public int getCatchupMargin() {
+    return catchUpMargin.getAsInt();
   }
 
   /** Stops sending entries and heartbeats of {@code term}. Returns false if already stopped. */

@@ -57,7 +57,7 @@ final class DirectoryLock implements AutoCloseable {
       }
       // Keep the channel open: closing it releases the lock.
       var channel = FileDisk.openOrCreate(root.resolve(NAME));
-      var lock = tryLock(channel);
+      var lock = tryLock(channel, root);
       if (lock == null) {
         channel.close();
         throw inUse(root, found, null);
@@ -138,8 +138,17 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-    return channel.tryLock();
+  /** The file is already open for writing, so a failure is not one of permissions. */
+  static @Nullable FileLock tryLock(FileChannel channel, Path root) throws IOException {
+    try {
+      return channel.tryLock();
+    } catch (IOException e) {
+      channel.close();
+      throw new DirectoryRefusedException(
+          "cannot lock the data directory %s: %s; use a file system that supports file locks, such as a local disk"
+              .formatted(root, PlainReason.of(e)),
+          e);
+    }
   }
 
   private static DirectoryRefusedException inUse(

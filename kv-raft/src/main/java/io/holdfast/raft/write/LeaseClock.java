@@ -27,9 +27,16 @@ public final class LeaseClock {
     last = lease;
   }
 
-  /** Returns the timestamps for a batch sealed now. */
-  public synchronized LogClock.Stamp stamp() {
-    var stamp = clock.stamp();
+  /** See {@link LogClock#tick}. */
+  public synchronized LeaseTime tick() {
+    LeaseTime now = clock.tick();
+    last = now;
+    return now;
+  }
+
+  /** Returns the timestamps for a batch sealed now; see {@link LogClock#stamp(WallTime)}. */
+  public synchronized LogClock.Stamp stamp(WallTime majority) {
+    var stamp = clock.stamp(majority);
     last = stamp.lease();
     return stamp;
   }

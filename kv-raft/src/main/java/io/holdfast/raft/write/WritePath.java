@@ -5,6 +5,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Origin;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.log.Sender;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -41,6 +42,19 @@ public final class WritePath {
       return false;
     }
 
+    /**
+     * Returns the latest time that the clocks of a majority of the voters have reached, or null
+     * while too few are known. Without peers, nothing limits this node's clock.
+     */
+    default @Nullable WallTime majorityTime() {
+      return WallTime.NEVER;
+    }
+
+    /** Returns whether all nodes are known to read {@link Command.CreateBucketAt}. */
+    default boolean datesBuckets() {
+      return true;
+    }
+
     /** Returns whether the log has disk space for ordinary writes. */
     boolean hasRoom();
 
@@ -69,8 +83,15 @@ public final class WritePath {
     // A commit delay gains nothing without replication. It has its own thread because the
     // application's scheduler may be blocked on a write.
     this.timer = node.hasPeers() ? ThreadScheduler.on("holdfast-batch", Runnable::run) : null;
-    this.batcher = new Batcher(limits, waitLimit, timer, node::hasRoom, this::propose);
-    this.proposer = new Proposer(clock, batcher, scheduler, node::group);
+    this.batcher =
+        new Batcher(
+            limits,
+            waitLimit,
+            timer == null ? scheduler : timer,
+            timer != null,
+            node::hasRoom,
+            this::propose);
+    this.proposer = new Proposer(clock, batcher, scheduler, node);
     this.forwarder =
         new Forwarder(
             batcher,

@@ -3,6 +3,7 @@ package io.holdfast.raft.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
@@ -47,7 +48,8 @@ class DiskLeaderTransferTest {
       addresses.put("n" + number, InetSocketAddress.createUnresolved("host" + number, 1));
     }
     var book = new AddressBook(Map.of(), Roster.founding(addresses));
-    var desk = new ClusterDesk(log, new MemberListUpdater(book, log), Set::of, Set::of);
+    var desk =
+        new ClusterDesk(log, new MemberListUpdater(book, log), Set::of, Set::of, Clock.SYSTEM);
     var transfer = new DiskLeaderTransfer(book, log, new PeerClient(log), desk);
     var stepDown = new SlowDiskStepDown(book, log, new PeerClient(log));
     for (int i = 0; i < polls; i++) {

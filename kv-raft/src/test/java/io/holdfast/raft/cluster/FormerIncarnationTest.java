@@ -2,6 +2,7 @@ package io.holdfast.raft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ class FormerIncarnationTest {
     var book = new AddressBook(nodes, Roster.founding(nodes));
     book.voting(Set.of(new Member(1, 0), new Member(2, 0), new Member(3, 0)));
 
-    new Cluster("directories", () -> "id", book, log, null).look();
+    new Cluster("directories", () -> "id", book, log, null, Clock.SYSTEM).look();
 
     assertEquals(Set.of(new Member(1, 0), new Member(3, 0)), dialled);
   }

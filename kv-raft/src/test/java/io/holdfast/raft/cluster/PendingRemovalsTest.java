@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -31,7 +32,9 @@ class PendingRemovalsTest {
     var log = new FakeLeaderLog();
     var at = InetSocketAddress.createUnresolved("a", 1);
     var book = new AddressBook(Map.of(), Roster.founding(new TreeMap<>(Map.of("n1", at))));
-    var desk = new ClusterDesk(log, new MemberListUpdater(book, log), () -> voters, () -> coming);
+    var desk =
+        new ClusterDesk(
+            log, new MemberListUpdater(book, log), () -> voters, () -> coming, Clock.SYSTEM);
     return new PendingRemovals(log, new PeerClient(log), desk);
   }
 

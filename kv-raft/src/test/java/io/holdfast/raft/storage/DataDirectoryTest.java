@@ -10,6 +10,7 @@ import io.holdfast.raft.storage.DataDirectory.Identity;
 import io.holdfast.testkit.internal.ChildJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -242,5 +243,31 @@ class DataDirectoryTest {
       VoteFile.open(one.voteFolder(), first).close();
       assertThrows(DamagedFileException.class, () -> VoteFile.open(one.voteFolder(), second));
     }
+  }
+
+  @Test
+  void shouldAdviseAnotherFileSystemIfItCannotSyncOrLock() throws IOException {
+    var withoutSyncs =
+        new ForwardingDisk(Disk.real()) {
+          @Override
+          public void createFolder(Path folder) throws IOException {
+            throw new IOException("Invalid argument");
+          }
+        };
+    FileChannel withoutLocks = FileDisk.openOrCreate(root.resolveSibling("lock"));
+    withoutLocks.close();
+
+    String sync =
+        assertThrows(
+                DirectoryRefusedException.class,
+                () -> DataDirectory.open(root, IDENTITY, withoutSyncs))
+            .getMessage();
+    String lock =
+        assertThrows(
+                DirectoryRefusedException.class, () -> DirectoryLock.tryLock(withoutLocks, root))
+            .getMessage();
+
+    assertTrue(sync.contains("use a file system that can sync directories"), sync);
+    assertTrue(lock.contains("use a file system that supports file locks"), lock);
   }
 }

@@ -122,6 +122,7 @@ class CommitDelayTest {
               BatchLimits.DEFAULT,
               new WaitLimit(time.clock(), Duration.ofMinutes(1)),
               delays ? time : null,
+              true,
               () -> true,
               batch -> time.schedule(commit, () -> finish(batch)));
       batcher.dispatchIn(1);

@@ -31,7 +31,6 @@ final class Build {
 
   private final String name;
   private final List<Path> classPath = new ArrayList<>();
-  private final List<URL> urls = new ArrayList<>();
   private final ClassLoader loader;
 
   private Build(String name) {
@@ -41,6 +40,7 @@ final class Build {
       classPath.addAll(jars.sorted().toList());
       classPath.add(
           Path.of(Build.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+      var urls = new ArrayList<URL>();
       for (Path entry : classPath) {
         urls.add(entry.toUri().toURL());
       }
@@ -80,23 +80,9 @@ final class Build {
     return !COMMITS.subList(0, 7).contains(name);
   }
 
-  /** Returns the jars whose public types are API. */
-  List<Path> libraries() {
-    List<String> modules = List.of(property("holdfast.libraries").split(" "));
-    return classPath.stream()
-        .filter(jar -> modules.contains(jar.getFileName().toString().replace(".jar", "")))
-        .toList();
-  }
-
-  /** Returns a loader that also finds supertypes from optional libraries, such as ShedLock. */
-  URLClassLoader loaderWithOptionalLibraries() throws IOException {
-    var all = new ArrayList<>(urls);
-    for (String entry : property("java.class.path").split(File.pathSeparator, -1)) {
-      if (!Path.of(entry).startsWith(Path.of(property("holdfast.builds"), CURRENT.name))) {
-        all.add(Path.of(entry).toUri().toURL());
-      }
-    }
-    return new IsolatingLoader(name, all);
+  /** Returns this build's version of a class. */
+  Class<?> load(Class<?> current) throws ClassNotFoundException {
+    return loader.loadClass(current.getName());
   }
 
   /** Runs a {@code holdfast} command, which must succeed. */

@@ -200,14 +200,12 @@ class DataUpgradeIT {
    */
   @Test
   void shouldReadTheNodeListFileOfTheLatestRelease() throws Exception {
-    try (var release = Build.LATEST.loaderWithOptionalLibraries()) {
-      Class<?> scope = release.loadClass(StorageScope.class.getName());
-      Class<?> list = release.loadClass(NodeListFile.class.getName());
-      Object file =
-          list.getConstructor(Path.class, scope)
-              .newInstance(directory, scope.getMethod("standalone").invoke(null));
-      list.getMethod("store", String.class).invoke(file, "digest");
-    }
+    Class<?> scope = Build.LATEST.load(StorageScope.class);
+    Class<?> list = Build.LATEST.load(NodeListFile.class);
+    Object file =
+        list.getConstructor(Path.class, scope)
+            .newInstance(directory, scope.getMethod("standalone").invoke(null));
+    list.getMethod("store", String.class).invoke(file, "digest");
     assertTrue(new NodeListFile(directory, StorageScope.standalone()).holds("digest"));
   }
 

@@ -392,10 +392,45 @@ class LockCommandIT {
   }
 
   @Test
-  void shouldOnlyWarnOfAnUndecodableWordOfTheCommand() throws Exception {
+  void shouldStopTheCommandAndItsOrphansIfHoldfastIsKilled() throws Exception {
+    Process holder =
+        lock(
+            "killed",
+            "--",
+            "sh",
+            "-c",
+            "trap '' TERM; echo $$ $(sleep 50 >&2 & echo $!); sleep 50");
+    String[] pids = firstLine(holder).split(" ", -1);
+
+    holder.destroyForcibly();
+
+    for (String pid : pids) {
+      Eventually.until(Duration.ofSeconds(30), "the stop", () -> !runs(Long.parseLong(pid)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lock lost touch ran --wait 5m",
+        "lock lost touch -- ran",
+        "lock lost touch ran --help",
+        "lock lost ls",
+        "elect lost touch ran --value x"
+      })
+  void shouldRefuseACommandThatWouldLoseAWord(String words) throws Exception {
+    Process refused = shell("exec \"$0\" " + words);
+
+    assertEquals(ExitCode.USAGE, refused.waitFor(), () -> errors(refused));
+    assertTrue(errors(refused).contains("would lose arguments"), errors(refused));
+    assertFalse(Files.exists(directory.resolve("ran")));
+  }
+
+  @Test
+  void shouldRefuseAnUndecodableWordOfTheCommand() throws Exception {
     Process cut = shell("exec \"$0\" lock cut -- sh -c 'exit 42' \"$(printf 'f\\303')\"");
-    assertEquals(42, cut.waitFor(), () -> errors(cut));
-    assertTrue(errors(cut).matches("(?s).*warning: .*argument 7.*cut inside.*"), errors(cut));
+    assertEquals(ExitCode.USAGE, cut.waitFor(), () -> errors(cut));
+    assertTrue(errors(cut).matches("(?s).*argument 7.*cut inside.*"), errors(cut));
 
     Process both = shell("w=$(printf 'f\\303'); exec \"$0\" elect --value $w cut -- echo $w");
     assertEquals(ExitCode.USAGE, both.waitFor(), () -> errors(both));

@@ -37,6 +37,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.shedlock.HoldfastLockProvider;
+import io.holdfast.shedlock.ShedLockOptions;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,14 +100,16 @@ enum Recipe {
   SHEDLOCK(Kind.LOCK, HoldfastLockProvider.class) {
     @Override
     BooleanSupplier start(RecipeClient client) throws Exception {
-      var provider = client.open(HoldfastLockProvider.on(client.store, client.options));
+      // Otherwise a restored store would keep the task locked for its hour.
+      var tasks = ShedLockOptions.DEFAULT.takeoverAfterLease();
+      var provider = client.open(HoldfastLockProvider.on(client.store, client.options, tasks));
       Eventually.until(
           LONG,
           "the task's lock",
           () -> {
             var task =
                 new LockConfiguration(
-                    Instant.now(), client.name, Duration.ofHours(1), Duration.ZERO);
+                    Instant.now(), client.name, Duration.ofHours(1), Duration.ofSeconds(1));
             try {
               return provider.lock(task).isPresent();
             } catch (LockException delayed) {
@@ -178,7 +181,7 @@ enum Recipe {
   JOBS(Kind.OTHER, Jobs.class) {
     @Override
     BooleanSupplier start(RecipeClient client) throws Exception {
-      return runJob(client, JobOptions.DEFAULT);
+      return runJob(client, JobOptions.DEFAULT.onLeader());
     }
   },
   SPREAD_JOBS(Kind.OTHER) {

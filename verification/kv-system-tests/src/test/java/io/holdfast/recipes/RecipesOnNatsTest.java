@@ -9,6 +9,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.shedlock.HoldfastLockProvider;
+import io.holdfast.shedlock.ShedLockOptions;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.NatsServerProcess;
 import io.holdfast.testkit.OwnAddress;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RecipesOnNatsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
+  private static final ShedLockOptions LEASED = ShedLockOptions.DEFAULT.takeoverAfterLease();
+
   @TempDir Path directory;
 
   @Test
@@ -44,7 +47,7 @@ class RecipesOnNatsTest {
     String url = "nats://" + address.getHostString() + ":" + address.getPort();
     try (var store = RemoteStore.connect(RemoteOptions.to(url).connectInBackground().build());
         var locks = Locks.on(store);
-        var tasks = HoldfastLockProvider.on(store)) {
+        var tasks = HoldfastLockProvider.on(store, LEASED)) {
       var mutex = locks.mutex("a").acquireAsync(LONG);
       var reader = locks.readWriteLock("b").readLock().acquireAsync(LONG);
       Eventually.until(LONG, "the first attempt", () -> locks.storeFailure().isPresent());
@@ -63,17 +66,23 @@ class RecipesOnNatsTest {
   void shouldRunShedLockTasks() throws Exception {
     try (var server = NatsServerProcess.startOrSkip(directory);
         var store = RemoteStore.connect(RemoteOptions.to(server.url()).build());
+        var leased = HoldfastLockProvider.on(store, LEASED);
         var first = HoldfastLockProvider.on(store);
         var second = HoldfastLockProvider.on(store)) {
-      var running = first.lock(task(Duration.ZERO)).orElseThrow();
+      var running = leased.lock(task(Duration.ZERO)).orElseThrow();
       assertEquals(Optional.empty(), second.lock(task(Duration.ZERO)));
       running.unlock();
       if (store.capabilities().perKeyTtl() == Capabilities.TtlPrecision.NONE) {
-        var refusal = assertThrows(LockException.class, () -> first.lock(task(LONG)));
+        var refusal = assertThrows(LockException.class, () -> first.lock(task(Duration.ZERO)));
+        assertTrue(refusal.getMessage().contains("takeoverAfterLease"), refusal.getMessage());
+        refusal = assertThrows(LockException.class, () -> leased.lock(task(LONG)));
         assertTrue(refusal.getMessage().contains("NATS 2.11"), refusal.getMessage());
         return;
       }
 
+      running = first.lock(task(Duration.ZERO)).orElseThrow();
+      assertEquals(1, store.bucket("locks-shedlock").keys().items().size());
+      running.unlock();
       first.lock(task(LONG)).orElseThrow().extend(LONG, Duration.ZERO).orElseThrow().unlock();
       Duration minimum = Duration.ofMillis(1500);
       long start = System.nanoTime();

@@ -67,7 +67,8 @@ final class SoakLoad implements AutoCloseable {
     partitions = open(Partitions.on(store, options));
     shedLock = open(HoldfastLockProvider.on(store, options));
     jobs = open(Jobs.on(store, options));
-    jobs.start(Job.every("steady", Duration.ofSeconds(5), run -> {}));
+    jobs.start(
+        JobOptions.DEFAULT.onLeader(), Job.every("steady", Duration.ofSeconds(5), run -> {}));
     spreadJobs = open(Jobs.on(store, options.bucket("spread-jobs")));
     spreadJobs.start(
         JobOptions.DEFAULT.spread(), Job.every("steady", Duration.ofSeconds(5), run -> {}));

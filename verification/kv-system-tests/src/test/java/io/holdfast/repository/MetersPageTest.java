@@ -15,6 +15,7 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
+import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
@@ -90,7 +91,7 @@ class MetersPageTest {
       assertTrue(locks.mutex("a").tryAcquire().isPresent());
       elections.election("scheduler");
       partitions.of("tenants", List.of()).run((tenant, hold) -> {});
-      jobs.start(Job.every("poll", Duration.ofHours(1), run -> {}));
+      jobs.start(JobOptions.DEFAULT.onLeader(), Job.every("poll", Duration.ofHours(1), run -> {}));
       assertEquals(0, config.keys().size());
       var found = new TreeMap<String, String>();
       for (Meter meter : registry.getMeters()) {

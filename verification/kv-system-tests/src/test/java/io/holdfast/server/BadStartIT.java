@@ -91,6 +91,23 @@ class BadStartIT {
   }
 
   @Test
+  void shouldNotCreateAStoreInADirectoryThatNobodyNamed() throws Exception {
+    Path usual = Files.createDirectory(directory.resolve("holdfast-data"));
+    Process process =
+        new ProcessBuilder(ServerProcess.command("server", "--port", "0"))
+            .directory(directory.toFile())
+            .start();
+    try {
+      assertTrue(process.waitFor(30, TimeUnit.SECONDS), "it started although it should not");
+      assertEquals(ExitCode.USAGE, process.exitValue());
+      assertTrue(process.errorReader().readLine().contains("pass --data DIR"));
+      assertEquals(0, usual.toFile().list().length);
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
   void shouldRejectAnEmptyUrlOrDataPath() throws Exception {
     Ended url = run(Map.of("HOLDFAST_URL", ""), "kv", "ls");
     Ended data = run(Map.of("HOLDFAST_DATA", ""), "server", "--port", "0");

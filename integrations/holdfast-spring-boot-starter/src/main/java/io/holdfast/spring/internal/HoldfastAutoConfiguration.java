@@ -11,6 +11,7 @@ import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.LocalJobs;
 import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
 import io.holdfast.spring.internal.method.AnnotatedMethods;
@@ -20,6 +21,7 @@ import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StartPhase;
 import io.holdfast.spring.internal.store.StoreConfiguration;
 import io.holdfast.spring.internal.store.SupportedBoot;
+import io.holdfast.spring.internal.task.ApplicationStart;
 import io.holdfast.spring.internal.task.JobsLifecycle;
 import io.holdfast.spring.internal.task.KeepAlive;
 import io.holdfast.spring.internal.task.PartitionedMethods;
@@ -41,7 +43,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Provides the store and the recipes. Each backs off if the application defines its own bean. */
@@ -95,19 +96,10 @@ public class HoldfastAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  Locks holdfastLocks(
-      KeyValueStore store,
-      Defaults defaults,
-      HoldfastProperties properties,
-      IntegrationProperties integrations,
-      ConfigurableApplicationContext context) {
-    var options = defaults.options().bucket(properties.locks().bucket());
-    boolean registry =
-        ClassUtils.isPresent(
-            "org.springframework.integration.support.locks.LockRegistry", context.getClassLoader());
+  Locks holdfastLocks(KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
     return Locks.on(
         StoreConfiguration.requireReal(store),
-        registry ? integrations.detectingCollisions(options, context.getEnvironment()) : options);
+        defaults.options().bucket(properties.locks().bucket()));
   }
 
   @Bean
@@ -171,9 +163,15 @@ public class HoldfastAutoConfiguration {
       ConfigurableListableBeanFactory beans,
       AnnotatedMethods methods,
       Defaults defaults,
-      HoldfastProperties properties) {
+      HoldfastProperties properties,
+      ApplicationStart start) {
     return new PartitionedMethods(
-        beans, methods, defaults.scheduler(), properties.shutdownTimeout());
+        beans, methods, defaults.scheduler(), properties.shutdownTimeout(), start);
+  }
+
+  @Bean
+  ApplicationStart holdfastApplicationStart(ConfigurableApplicationContext context) {
+    return new ApplicationStart(context);
   }
 
   /** Lazy, because a standard NATS server cannot run jobs. */
@@ -184,10 +182,11 @@ public class HoldfastAutoConfiguration {
       KeyValueStore store,
       Defaults defaults,
       HoldfastProperties properties,
-      Environment environment) {
+      Environment environment,
+      ApplicationStart start) {
     String bucket = properties.jobs().bucket();
     if (bucket == null) {
-      // A bucket has one leader, which runs only the jobs that it knows.
+      // Two applications with the same job name would skip each other's ticks.
       String application = environment.getProperty("spring.application.name", "");
       if (application.isEmpty()) {
         throw new SetupException(
@@ -196,13 +195,18 @@ public class HoldfastAutoConfiguration {
       }
       bucket = ownBucket(Jobs.BUCKET, application);
     }
-    return Jobs.on(store, defaults.options().bucket(bucket));
+    Jobs jobs = Jobs.on(store, defaults.options().bucket(bucket));
+    // The application may start the jobs itself.
+    ((LocalJobs) jobs).campaignThrough(start.afterRefresh());
+    return jobs;
   }
 
   @Bean
   JobsLifecycle holdfastJobsLifecycle(
-      ConfigurableApplicationContext context, HoldfastProperties properties) {
-    return new JobsLifecycle(context, properties.jobs(), properties.shutdownTimeout());
+      ConfigurableApplicationContext context,
+      HoldfastProperties properties,
+      ApplicationStart start) {
+    return new JobsLifecycle(context, properties.jobs(), properties.shutdownTimeout(), start);
   }
 
   @Bean

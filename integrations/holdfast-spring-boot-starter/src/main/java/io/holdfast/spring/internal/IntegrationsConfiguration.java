@@ -3,8 +3,8 @@ package io.holdfast.spring.internal;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Locks;
-import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.shedlock.HoldfastLockProvider;
+import io.holdfast.shedlock.ShedLockOptions;
 import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.health.HoldfastEndpoint;
 import io.holdfast.spring.internal.method.ActiveHolds;
@@ -18,6 +18,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -25,7 +26,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Connects Holdfast to the libraries that are on the class path. */
@@ -50,13 +50,13 @@ class IntegrationsConfiguration {
         KeyValueStore store,
         HoldfastAutoConfiguration.Defaults defaults,
         HoldfastProperties properties,
-        IntegrationProperties integrations,
-        Environment environment) {
-      var options = defaults.options().bucket(properties.locks().bucket());
+        IntegrationProperties integrations) {
+      var namespace = integrations.onFirstUse();
+      var tasks = ShedLockOptions.DEFAULT.namespace(() -> namespace.get().name());
       return HoldfastLockProvider.on(
           StoreConfiguration.requireReal(store),
-          integrations.detectingCollisions(options, environment),
-          integrations.names().name());
+          defaults.options().bucket(properties.locks().bucket()),
+          integrations.shedlockTakeoverAfterLease() ? tasks.takeoverAfterLease() : tasks);
     }
   }
 
@@ -65,17 +65,8 @@ class IntegrationsConfiguration {
   static class SpringIntegration {
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
-    MutexLockRegistry holdfastLockRegistry(
-        Locks locks,
-        KeyValueStore store,
-        HoldfastAutoConfiguration.Defaults defaults,
-        HoldfastProperties properties,
-        IntegrationProperties integrations,
-        Environment environment) {
-      var options = defaults.options().bucket(properties.locks().bucket());
-      var collisions =
-          new NameCollisions(store, integrations.detectingCollisions(options, environment));
-      return new MutexLockRegistry(locks, integrations.names(), collisions, defaults.scheduler());
+    MutexLockRegistry holdfastLockRegistry(Locks locks, IntegrationProperties integrations) {
+      return new MutexLockRegistry(locks, integrations.onFirstUse());
     }
   }
 
@@ -99,13 +90,32 @@ class IntegrationsConfiguration {
       } catch (RuntimeException e) {
         // Throwing would keep the event from the application's listeners.
         log.error(
-            "Cannot rebind beans after {} changed in bucket '{}'; some may keep their old values"
+            "Cannot rebind a bean after {} changed in bucket '{}'; it may keep its old values"
                 + " until the setting is corrected",
             event.keys(),
             event.bucket(),
             e);
+        context
+            .getBeanProvider(ConfigurationPropertiesRebinder.class)
+            .ifUnique(SpringCloud::rebindOthers);
       } finally {
         context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+      }
+    }
+
+    /** Spring Cloud stops at the first bean that fails. */
+    private static void rebindOthers(ConfigurationPropertiesRebinder rebinder) {
+      if (rebinder.getErrors().isEmpty()) {
+        return;
+      }
+      for (String bean : rebinder.getBeanNames()) {
+        try {
+          if (!rebinder.getErrors().containsKey(bean)) {
+            rebinder.rebind(bean);
+          }
+        } catch (RuntimeException e) {
+          log.error("Cannot rebind bean '{}'; it may keep its old values", bean, e);
+        }
       }
     }
   }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
@@ -24,6 +25,9 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
   private static final Log log = Log.of(LockProviderOrder.class);
   private static final String PROVIDER = "holdfastLockProvider";
 
+  /** The package of the configurations that {@code EnableSchedulerLock} imports. */
+  private static final String SHEDLOCK = "net.javacrumbs.shedlock.spring.";
+
   /** An application may give its own provider the same name. */
   private static final String CONFIGURATION =
       IntegrationsConfiguration.class.getName() + "$ShedLock";
@@ -33,6 +37,9 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
     if (!beans.containsBeanDefinition(PROVIDER)
         || !CONFIGURATION.equals(beans.getBeanDefinition(PROVIDER).getFactoryBeanName())) {
       return;
+    }
+    if (Stream.of(beans.getBeanDefinitionNames()).anyMatch(name -> name.startsWith(SHEDLOCK))) {
+      var unused = beans.getBean(IntegrationProperties.class).require();
     }
     try {
       beans.getBean(PROVIDER);

@@ -5,6 +5,7 @@ import static io.holdfast.spring.database.Access.REACTIVE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.spring.Applications;
 import io.r2dbc.pool.ConnectionPool;
@@ -18,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -47,7 +50,7 @@ class CancellationTest {
       // The pool also counts the outer transaction as pending, for a moment.
       requested.get(30, TimeUnit.SECONDS);
       Applications.await("the wait for a connection", () -> METRICS.pendingAcquireSize() == 1);
-      call.cancel(false);
+      evict(name, call);
       Applications.await("the end of the wait", () -> METRICS.pendingAcquireSize() == 0);
     } finally {
       giveBack(others);
@@ -151,8 +154,7 @@ class CancellationTest {
     var call = REACTIVE.fencedTransaction(name, R2DBC.increment(name, 0).then(inner)).toFuture();
     waiting.get(30, TimeUnit.SECONDS);
 
-    call.cancel(false);
-
+    evict(name, call);
     try {
       Applications.await("the outer rollback", () -> METRICS.acquiredSize() == 1);
       REACTIVE.fencedTransaction(name, R2DBC.increment(name, 1)).block(TIMEOUT);
@@ -170,9 +172,8 @@ class CancellationTest {
     Mono<Void> work = R2DBC.newTransaction(R2DBC.newTransaction(writeAndHang(name, written)));
     var call = REACTIVE.fencedTransaction(name, R2DBC.transaction(work)).toFuture();
     written.get(30, TimeUnit.SECONDS);
-
-    call.cancel(false);
-
+    evict(name, call);
+    Applications.await("the rollback", () -> METRICS.acquiredSize() == 0);
     assertRolledBack(name);
   }
 
@@ -180,10 +181,11 @@ class CancellationTest {
   void shouldRollBackACancelledTransactionThatCommitsOnExceptions() throws Exception {
     String name = open("cancelled-without-rollback-rule");
     var written = new CompletableFuture<Void>();
-    var call = REACTIVE.committedOnFailure(name, writeAndHang(name, written)).toFuture();
+    var finish = new CompletableFuture<Void>();
+    var call = REACTIVE.committedOnFailure(name, writeAndWait(name, written, finish)).toFuture();
     written.get(30, TimeUnit.SECONDS);
-
     call.cancel(false);
+    finish.complete(null);
 
     assertRolledBack(name);
   }
@@ -236,6 +238,36 @@ class CancellationTest {
 
     Applications.await("the return of every connection", () -> METRICS.acquiredSize() == 0);
     assertEquals(2, Bank.balance(name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepTheLockUntilTheCancelledWorkEndsAndThenRollBack(boolean joined) throws Exception {
+    String name = open("cancelled-work:" + joined);
+    var written = new CompletableFuture<Void>();
+    var finish = new CompletableFuture<Void>();
+    Mono<Void> method = REACTIVE.fencedTransaction(name, writeAndWait(name, written, finish));
+    var call = (joined ? R2DBC.transaction(method) : method).toFuture();
+    written.get(30, TimeUnit.SECONDS);
+    call.cancel(false);
+    assertTrue(Bank.LOCKS.mutex(name).tryAcquire(Duration.ofMillis(1_500)).isEmpty());
+    assertFalse(finish.isCancelled());
+    finish.complete(null);
+    assertRolledBack(name);
+  }
+
+  /** Only the loss of its lock stops a method that has started. */
+  private static void evict(String name, CompletableFuture<Void> call) throws Exception {
+    assertTrue(Bank.LOCKS.evict(name, Bank.LOCKS.holder(name).orElseThrow()));
+    assertThrows(ExecutionException.class, () -> call.get(30, TimeUnit.SECONDS));
+  }
+
+  private static Mono<Void> writeAndWait(
+      String name, CompletableFuture<Void> written, CompletableFuture<Void> finish) {
+    return R2DBC
+        .increment(name, 0)
+        .doOnSuccess(none -> written.complete(null))
+        .then(Mono.fromFuture(finish));
   }
 
   private static String open(String name) throws Exception {

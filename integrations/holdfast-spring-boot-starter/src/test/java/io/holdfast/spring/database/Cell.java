@@ -5,6 +5,7 @@ import static io.holdfast.spring.database.Access.blocking;
 
 import io.holdfast.locks.Hold;
 import io.holdfast.schedule.Job;
+import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.spring.Applications;
@@ -76,9 +77,14 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
     return event == Event.CALLER_LEAVES || event == Event.CALLER_LEAVES_DURING_COMMIT;
   }
 
-  /** Without a fence, Holdfast sees neither an old snapshot nor a transaction on another thread. */
+  /** Without a fence, Holdfast refuses any snapshot, and sees no transaction on another thread. */
   boolean isSupported() {
-    if (!fenced && Bank.MYSQL && surrounding == Surrounding.TRANSACTION_THAT_HAS_READ) {
+    // A stage's method and a leader's nested one have no fence of their own.
+    boolean afterStatements =
+        surrounding == Surrounding.TRANSACTION_THAT_HAS_READ
+            ? !fenced || (entry == Entry.STAGE && access != Access.R2DBC)
+            : surrounding == Surrounding.NESTED_LOCK && fenced && usesLeadership();
+    if (Bank.MYSQL && afterStatements) {
       return false;
     }
     return fenced
@@ -195,6 +201,7 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
   private CompletableFuture<Void> runOnce(Jobs jobs, Mono<Void> work) throws Exception {
     var result = new CompletableFuture<Void>();
     jobs.start(
+        JobOptions.DEFAULT.onLeader(),
         Job.every(
             "task",
             Duration.ofDays(300),

@@ -1,20 +1,22 @@
 package io.holdfast.spring.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
-import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.CurrentToken;
-import io.holdfast.spring.DistributedLock;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -69,41 +72,144 @@ class EntityTest {
     hold.lost().toCompletableFuture().join();
   }
 
-  static class Checkout {
-    @DistributedLock("checkout")
-    public void pay() {}
+  @Test
+  void shouldKeepTheCallersChangeAndTakeTheNewerValues() {
+    Account loaded = account();
+    loaded.fee = new BigDecimal("2.00");
+    depositElsewhere();
+    METHODS.lockedTransaction(name, () -> account().balance++);
+    entities.clear();
+    assertEquals(11, account().balance);
+    assertEquals(new BigDecimal("2.00"), account().fee);
   }
 
   @Test
-  void shouldWarnOnceOfEntitiesThatNeitherTheLockNorAVersionProtects() {
-    Checkout checkout = Managers.bean(new Checkout());
-    var versioned = new Customer.Subscriber();
-    versioned.id = name;
-    METHODS.transaction(() -> entities.persist(versioned));
-    try (var log = new CapturedLog()) {
-      checkout.pay();
-      METHODS.locked(
-          "checkout",
-          () -> {
-            account();
-            checkout.pay();
-          });
-      assertEquals(0, log.count("Checkout.pay()"));
+  void shouldReadAReadOnlyEntityAgainAndLeaveItReadOnly() {
+    Account loaded = account();
+    entities.unwrap(Session.class).setReadOnly(loaded, true);
+    depositElsewhere();
 
-      checkout.pay();
-      checkout.pay();
+    METHODS.lockedTransaction(name, () -> assertEquals(10, loaded.balance++));
 
-      assertEquals(
-          1,
-          log.count(
-              "Checkout.pay() was taken after Hibernate had loaded ["
-                  + Account.class.getName()
-                  + "]"));
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRefuseAChangeToAValueThatTheCallerAndAnotherHaveChanged() {
+    Account loaded = account();
+    loaded.balance++;
+    depositElsewhere();
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name, () -> loaded.balance++));
+    METHODS.transaction(() -> {});
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldAllowReadingValuesWithoutEqualsOutsideATransaction() {
+    var guest = new Customer.Guest();
+    guest.id = name;
+    METHODS.transaction(() -> entities.persist(guest));
+    entities.clear();
+    METHODS.locked(name, () -> assertEquals(0, entities.find(Customer.Guest.class, name).total()));
+    assertThrows(
+        IllegalStateException.class,
+        () -> METHODS.locked(name, () -> entities.find(Customer.Guest.class, name).wallet.coins++));
+  }
+
+  @Test
+  void shouldReadAnEntityAgainWhenTheThreadWaitsForAnAsynchronousLock() throws Exception {
+    Account loaded = account();
+    depositElsewhere();
+    try (var hold = Bank.LOCKS.mutex(name).acquireAsync(Duration.ofMinutes(1)).get()) {
+      assertEquals(10, loaded.balance);
+      Bank.SQL.update("UPDATE account SET balance = 11 WHERE id = ?", hold.name());
     }
+    var both = Bank.LOCKS.multiLock(name, name + "2").tryAcquireAsync().join().orElseThrow();
+    both.close();
+    assertEquals(11, loaded.balance);
+  }
+
+  @Test
+  void shouldNotFindADeletedEntityAndRefuseAChangeToIt() {
+    Account loaded = account();
+    Bank.SQL.update("DELETE FROM account WHERE id = ?", name);
+
+    METHODS.lockedTransaction(name, () -> assertNull(account()));
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name, () -> loaded.balance++));
+  }
+
+  @Test
+  void shouldCheckTheChangesUnderAReleasedLockBeforeTheNextOne() {
+    assumeFalse(Bank.MYSQL, "the snapshot is refused");
+    Account loaded = account();
+    loaded.balance++;
+    depositElsewhere();
+    var first = Bank.LOCKS.mutex(name).asLock();
+    var second = Bank.LOCKS.mutex(name + "2").asLock();
+    Runnable batch =
+        () -> {
+          first.lock();
+          try {
+            loaded.balance++;
+          } finally {
+            first.unlock();
+          }
+          assertThrows(OptimisticLockingFailureException.class, second::lock);
+        };
+
+    METHODS.transaction(batch);
+
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldReadACollectionAgain() {
+    String id = Basket.insert(name);
+    Basket basket = entities.find(Basket.class, id);
+    Bank.SQL.update("INSERT INTO basket_line VALUES (?, ?, ?)", id + "2", id, name);
+    METHODS.lockedTransaction(name, () -> assertEquals(2, basket.lines.size()));
+  }
+
+  @Test
+  void shouldReadAVersionedEntityAgainButLetItsVersionRefuseAChange() {
+    var subscriber = new Customer.Subscriber();
+    subscriber.id = name;
+    METHODS.transaction(() -> entities.persist(subscriber));
+    Bank.SQL.update("UPDATE subscriber SET points = 5, version = 9 WHERE id = ?", name);
+    METHODS.locked(name, () -> assertEquals(5, subscriber.points));
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name, () -> subscriber.points++));
+  }
+
+  @Test
+  void shouldRefuseAStaleChangeOnceALargeSessionIsNoLongerReadAgain() {
+    String prefix = UUID.randomUUID().toString();
+    Bank.SQL.batchUpdate(
+        "INSERT INTO payment VALUES (?)",
+        IntStream.range(0, 5_000).mapToObj(i -> new Object[] {prefix + i}).toList());
+    entities
+        .createQuery("FROM Payment WHERE id LIKE '" + prefix + "%'", Object.class)
+        .getResultList();
+    Account loaded = account();
+    depositElsewhere();
+    METHODS.lockedTransaction(name, () -> loaded.balance++);
+    assertEquals(11, Bank.balance(name));
+
+    depositElsewhere();
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name + "2", () -> loaded.balance++));
+    assertEquals(10, Bank.balance(name));
   }
 
   @Test
   void shouldAllowAChangeAfterTheSameTransactionHasUpdatedTheRow() {
+    assumeFalse(Bank.MYSQL, "the snapshot is refused");
     METHODS.transaction(
         () -> {
           Account loaded = account();
@@ -116,10 +222,10 @@ class EntityTest {
   }
 
   @Test
-  void shouldAllowReadingAStaleEntity() {
+  void shouldReadAnEntityAgainUnderTheLock() {
     Account loaded = account();
     depositElsewhere();
-    METHODS.fencedTransaction(name, () -> assertEquals(0, loaded.balance));
+    METHODS.fencedTransaction(name, () -> assertEquals(10, loaded.balance));
   }
 
   @Test

@@ -204,7 +204,7 @@ class FenceTest {
   }
 
   @Test
-  void shouldAllowAnUnfencedAtomicUpdateInATransactionOlderThanTheLock() {
+  void shouldAllowAnUnfencedCallAfterAReadAtReadCommitted() {
     Bank.open("atomic");
     Runnable add =
         () ->
@@ -213,8 +213,10 @@ class FenceTest {
                 () ->
                     Bank.SQL.update(
                         "UPDATE account SET balance = balance + 1 WHERE id = 'atomic'"));
-    METHODS.transaction(
-        () -> {
+    var committed = new TransactionTemplate(Managers.JDBC);
+    committed.setIsolationLevel(Connection.TRANSACTION_READ_COMMITTED);
+    committed.executeWithoutResult(
+        status -> {
           assertEquals(0, Bank.balance("atomic"));
           CompletableFuture.runAsync(add).join();
           add.run();
@@ -261,11 +263,9 @@ class FenceTest {
     Access.JDBC.transaction(increment).block();
     assertTrue(hold.held());
 
-    assertThrows(
-        LockLostException.class,
-        Access.JDBC.transaction(increment.doOnSuccess(done -> hold.close()))::block);
-
-    assertEquals(1, Bank.balance("own"));
+    Access.JDBC.transaction(increment.doOnSuccess(done -> hold.close())).block();
+    assertThrows(LockLostException.class, Access.JDBC.transaction(increment)::block);
+    assertEquals(2, Bank.balance("own"));
   }
 
   @Test
@@ -322,7 +322,7 @@ class FenceTest {
   @ParameterizedTest
   @ValueSource(ints = {SYNCHRONIZATION_NEVER, SYNCHRONIZATION_ALWAYS})
   @SuppressWarnings("serial")
-  void shouldNotKeepALockForAMessageTransaction(int synchronization) {
+  void shouldKeepOnlyTheLatestLockForAMessageTransaction(int synchronization) {
     var subclass = new JmsTransactionManager(Managers.QUEUE.getConnectionFactory()) {};
     subclass.setTransactionSynchronization(synchronization);
     var listener = new TransactionTemplate(Managers.bean(subclass));
@@ -331,10 +331,12 @@ class FenceTest {
       listener.executeWithoutResult(
           status -> {
             METHODS.lockedTransaction("batch", () -> {});
-            assertFalse(isHeld("batch"));
             METHODS.locked("batch", () -> {});
-            assertFalse(isHeld("batch"));
+            assertTrue(isHeld("batch"));
+            METHODS.locked("next", () -> assertFalse(isHeld("batch")));
+            assertTrue(isHeld("next"));
           });
+      assertFalse(isHeld("next"));
     } finally {
       Scenario.CURRENT.remove();
     }

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.internal.rows.FenceRows;
+import io.holdfast.spring.CurrentTransaction;
 import io.holdfast.spring.internal.reactive.R2dbcFenceSetup;
+import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.transaction.JdbcFenceSetup;
 import io.holdfast.testkit.LogText;
 import io.r2dbc.spi.ConnectionFactories;
@@ -30,7 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Settings of MySQL and MariaDB that can void a fence. */
 @Timeout(60)
@@ -54,13 +58,16 @@ class MySqlTableTest {
     connection.close();
   }
 
-  /** Returns the migrations that the start-up checks of JDBC and R2DBC advise. */
-  private List<String> migrations() {
+  private StaticListableBeanFactory beans() {
     String r2dbc =
         System.getProperty("holdfast.r2dbc").replaceFirst("/\\w+(\\?|$)", "/fence_settings$1");
-    var beans =
-        new StaticListableBeanFactory(
-            Map.of("jdbc", sql.getDataSource(), "r2dbc", ConnectionFactories.get(r2dbc)));
+    return new StaticListableBeanFactory(
+        Map.of("jdbc", sql.getDataSource(), "r2dbc", ConnectionFactories.get(r2dbc)));
+  }
+
+  /** Returns the migrations that the start-up checks of JDBC and R2DBC advise. */
+  private List<String> migrations() {
+    var beans = beans();
     try (var log = new LogText()) {
       JdbcFenceSetup.check(beans);
       R2dbcFenceSetup.check(beans);
@@ -81,10 +88,16 @@ class MySqlTableTest {
   }
 
   @Test
-  void shouldAdviseAMigrationForAnEngineWithoutTransactions() {
+  void shouldRefuseAnEngineWithoutTransactions() {
     sql.execute(FenceTable.CREATE_MYSQL + " ENGINE=MyISAM");
-    assertEquals(2, migrations().size());
-    sql.execute(migrations().get(0));
+    var transactions =
+        new TransactionTemplate(
+            Managers.bean(new DataSourceTransactionManager(sql.getDataSource())));
+    Runnable fence = () -> transactions.executeWithoutResult(status -> CurrentTransaction.fence());
+    assertThrows(SetupException.class, () -> Access.JDBC.methods().locked("engine", fence));
+    assertThrows(SetupException.class, () -> R2dbcFenceSetup.check(beans()));
+    String error = assertThrows(SetupException.class, this::migrations).getMessage();
+    sql.execute(error.substring(error.indexOf("ALTER")));
     assertEquals(List.of(), migrations());
   }
 

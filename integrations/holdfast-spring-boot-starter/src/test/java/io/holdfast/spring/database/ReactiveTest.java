@@ -10,6 +10,8 @@ import io.holdfast.spring.Applications;
 import io.holdfast.spring.ReactiveLocks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,50 @@ class ReactiveTest {
 
     assertEquals(tokens.getT1(), tokens.getT2());
     assertThrows(IllegalStateException.class, later::block);
+  }
+
+  @Test
+  void shouldRunALongChainOfStepsInATransaction() {
+    Mono<Integer> sequence = Mono.just(0);
+    Flux<Integer> values = Flux.empty();
+    for (int i = 0; i < 5_000; i++) {
+      sequence = sequence.then(Mono.just(i));
+      values = values.concatWith(Mono.just(i));
+    }
+
+    var last = new AtomicInteger();
+
+    R2DBC.transaction(values.then(sequence).doOnNext(last::set).then()).block();
+
+    assertEquals(4_999, last.get());
+  }
+
+  @Test
+  void shouldKeepALockThatIsReleasedOnTheSignalOfASharedResult() throws Exception {
+    R2DBC.transaction(Mono.empty()).block();
+    var hold = Bank.LOCKS.mutex("shared").acquire(Duration.ofMinutes(1));
+    var answer = new CompletableFuture<Integer>();
+    Mono<Integer> shared = Mono.fromFuture(answer).cache();
+    shared.subscribe();
+    var kept = new AtomicBoolean();
+    Mono<Integer> release =
+        shared
+            .doOnSubscribe(waiting -> answer.completeOnTimeout(1, 100, TimeUnit.MILLISECONDS))
+            .doOnNext(value -> hold.close())
+            .doOnNext(value -> kept.set(hold.held()));
+
+    R2DBC.transaction(release.then()).block();
+
+    assertTrue(kept.get());
+    awaitRelease("shared");
+  }
+
+  @Test
+  void shouldLetAComputedValueBeReadOnAThreadThatMustNotBlock() {
+    R2DBC.transaction(Mono.empty()).block();
+    var read = Mono.delay(Duration.ZERO).map(tick -> Mono.fromSupplier(() -> 7).block());
+
+    assertEquals(7, read.block());
   }
 
   @Test
@@ -70,13 +116,16 @@ class ReactiveTest {
   void shouldRollBackAndReleaseTheLockIfTheSubscriberCancels() throws Exception {
     Bank.open("left");
     var written = new CompletableFuture<Void>();
+    var finish = new CompletableFuture<Void>();
     Mono<Void> work =
-        R2DBC.increment("left", 0).doOnSuccess(done -> written.complete(null)).then(Mono.never());
+        R2DBC
+            .increment("left", 0)
+            .doOnSuccess(done -> written.complete(null))
+            .then(Mono.fromFuture(finish));
     var subscription = REACTIVE.fencedTransaction("left", work).subscribe();
     written.get();
-
     subscription.dispose();
-
+    finish.complete(null);
     REACTIVE.fencedTransaction("left", R2DBC.increment("left", 1)).block();
     assertEquals(1, Bank.balance("left"));
   }

@@ -16,7 +16,6 @@ import static io.holdfast.spring.database.Managers.SECOND_SQL;
 import static io.holdfast.spring.database.Shape.Trait.AUTO_COMMITS;
 import static io.holdfast.spring.database.Shape.Trait.FAILS;
 import static io.holdfast.spring.database.Shape.Trait.NO_FENCE;
-import static io.holdfast.spring.database.Shape.Trait.OLD_ENTITY;
 import static io.holdfast.spring.database.Shape.Trait.OLD_SNAPSHOT;
 import static io.holdfast.spring.database.Shape.Trait.OLD_VERSION;
 import static org.springframework.transaction.annotation.Propagation.MANDATORY;
@@ -46,9 +45,10 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     NO_FENCE,
     /** There is no transaction to fence or to roll back. */
     AUTO_COMMITS,
-    /** The method changes an entity from before the lock, so it is right only for one caller. */
-    OLD_ENTITY,
-    /** That entity has a version, so Hibernate may refuse a call. */
+    /**
+     * The method changes an entity from before the lock that has a version, so Hibernate may refuse
+     * a call.
+     */
     OLD_VERSION,
     /** The caller's transaction has read before the lock, which matters on MariaDB. */
     OLD_SNAPSHOT,
@@ -162,16 +162,14 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
         s -> s.asTenant(() -> s.in(LAZY, () -> s.method(LAZY, () -> s.increment(LAZY_SQL)))));
     add(
         "lazy, routed by the method",
-        s -> s.in(LAZY, () -> s.method(LAZY, () -> s.asTenant(() -> s.increment(LAZY_SQL)))),
-        NO_FENCE);
+        s -> s.in(LAZY, () -> s.method(LAZY, () -> s.asTenant(() -> s.increment(LAZY_SQL)))));
     add(
         "lazy, routed by a listener's method",
         s ->
             s.listener(
                 LAZY,
                 AFTER_COMMIT,
-                () -> s.method(LAZY, () -> s.asTenant(() -> s.increment(LAZY_SQL)))),
-        NO_FENCE);
+                () -> s.method(LAZY, () -> s.asTenant(() -> s.increment(LAZY_SQL)))));
   }
 
   private static void listeners() {
@@ -195,11 +193,11 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
   }
 
   private static void entities() {
-    field("plain", OLD_ENTITY, s -> s.guest().points++);
-    field("lazy", OLD_ENTITY, s -> s.guest().stamps++);
-    field("converted", OLD_ENTITY, s -> s.guest().wallet.coins++);
-    field("JSON", OLD_ENTITY, s -> s.guest().profile.visits++);
-    field("versioned", OLD_VERSION, s -> s.subscriber().points++);
+    field("plain", s -> s.guest().points++);
+    field("lazy", s -> s.guest().stamps++);
+    field("converted", s -> s.guest().wallet.coins++);
+    field("JSON", s -> s.guest().profile.visits++);
+    field("versioned", s -> s.subscriber().points++, OLD_VERSION);
     add("versioned field", s -> s.method(JPA, () -> s.subscriber().points++));
     add("invalid entity", s -> s.method(JPA, () -> s.guest().points--), FAILS);
     add(
@@ -211,7 +209,6 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
                   s.guest();
                   s.method(JPA, () -> s.guest().points++);
                 }),
-        OLD_ENTITY,
         OLD_SNAPSHOT);
   }
 
@@ -251,8 +248,7 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
                   s.otherMethod(JPA, REQUIRED);
                   s.basket();
                   s.method(JPA, () -> s.basket().items++);
-                }),
-        OLD_ENTITY);
+                }));
     add(
         "JDBC's REQUIRES_NEW, writing through the caller's JPA",
         s -> s.in(JPA, () -> s.method(JDBC, REQUIRES_NEW, () -> s.guest().points++)),
@@ -355,20 +351,18 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
                   s.basket().seen = System.nanoTime();
                   s.method(JPA, () -> s.basket().items++);
                 }),
-        OLD_ENTITY,
         OLD_SNAPSHOT);
   }
 
-  private static void field(String kind, Trait age, Consumer<Scenario> increment) {
+  private static void field(String kind, Consumer<Scenario> increment, Trait... traits) {
     add(
         kind + " field, open-in-view",
         s ->
             s.openInView(
                 () -> {
-                  s.guest();
-                  s.subscriber();
+                  var unused = traits.length == 0 ? s.guest() : s.subscriber();
                   s.method(JPA, () -> increment.accept(s));
                 }),
-        age);
+        traits);
   }
 }

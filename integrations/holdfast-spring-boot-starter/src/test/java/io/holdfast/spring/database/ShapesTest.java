@@ -3,7 +3,6 @@ package io.holdfast.spring.database;
 import static io.holdfast.spring.database.Shape.Trait.AUTO_COMMITS;
 import static io.holdfast.spring.database.Shape.Trait.FAILS;
 import static io.holdfast.spring.database.Shape.Trait.NO_FENCE;
-import static io.holdfast.spring.database.Shape.Trait.OLD_ENTITY;
 import static io.holdfast.spring.database.Shape.Trait.OLD_SNAPSHOT;
 import static io.holdfast.spring.database.Shape.Trait.OLD_VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -46,7 +45,9 @@ class ShapesTest {
     var tests = new ArrayList<DynamicTest>();
     for (Shape shape : Shape.ALL) {
       for (Annotation annotation : List.of(Annotation.LOCK, Annotation.FENCE)) {
-        if (annotation == Annotation.LOCK || !(shape.has(NO_FENCE) || shape.has(AUTO_COMMITS))) {
+        if (annotation == Annotation.LOCK
+            ? !hasOldSnapshot(shape)
+            : !(shape.has(NO_FENCE) || shape.has(AUTO_COMMITS))) {
           var result =
               threads.submit(
                   () -> {
@@ -61,6 +62,28 @@ class ShapesTest {
     }
     threads.shutdown();
     return tests.stream();
+  }
+
+  private static boolean hasOldSnapshot(Shape shape) {
+    return Bank.MYSQL && shape.has(OLD_SNAPSHOT);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> shouldRefuseAnOldSnapshotWithoutAFence() {
+    return Shape.ALL.stream()
+        .filter(ShapesTest::hasOldSnapshot)
+        .map(
+            shape ->
+                DynamicTest.dynamicTest(
+                    shape.name(),
+                    () -> {
+                      var scenario = new Scenario(shape, Annotation.LOCK);
+                      var refusal =
+                          assertInstanceOf(IllegalStateException.class, scenario.request());
+                      assertTrue(
+                          refusal.getMessage().contains("REPEATABLE READ"), refusal::getMessage);
+                      assertEquals(-1, scenario.trace.indexOf("started"));
+                    }));
   }
 
   @TestFactory
@@ -78,7 +101,8 @@ class ShapesTest {
   private static List<Object> observe(Shape shape, Annotation annotation, String ignored) {
     var scenario = new Scenario(shape, annotation);
     RuntimeException failure = scenario.request();
-    scenario.trace.removeIf(ignored::equals);
+    // Entities from before the lock are loaded again.
+    scenario.trace.removeIf(event -> event.equals(ignored) || event.equals("loaded"));
     if (annotation == Annotation.NONE) {
       assertEquals(shape.has(FAILS) ? 0 : 1, scenario.total(), () -> "without a lock: " + failure);
     }
@@ -96,17 +120,13 @@ class ShapesTest {
             assertEquals(0, scenario.total(), "the work of a lost lock was committed");
             scenario.losesLock = false;
           }
-          boolean oldSnapshot = Bank.MYSQL && shape.has(OLD_SNAPSHOT);
-          // These are the manual's exceptions to the rule.
-          int callers =
-              shape.has(OLD_ENTITY) || (oldSnapshot && annotation == Annotation.LOCK) ? 1 : CALLERS;
           int successes = 0;
-          for (RuntimeException failure : concurrently(scenario, callers)) {
+          for (RuntimeException failure : concurrently(scenario)) {
             if (failure == null) {
               successes++;
             } else if (!shape.has(FAILS)
                 && !(failure instanceof ConcurrencyFailureException
-                    && (oldSnapshot || shape.has(OLD_VERSION)))) {
+                    && (hasOldSnapshot(shape) || shape.has(OLD_VERSION)))) {
               throw failure;
             }
           }
@@ -117,9 +137,8 @@ class ShapesTest {
         });
   }
 
-  private static List<RuntimeException> concurrently(Scenario scenario, int callers)
-      throws Exception {
-    var threads = Executors.newFixedThreadPool(callers);
+  private static List<RuntimeException> concurrently(Scenario scenario) throws Exception {
+    var threads = Executors.newFixedThreadPool(CALLERS);
     try {
       var failures = new ArrayList<RuntimeException>();
       Callable<RuntimeException> request = scenario::request;

@@ -3,25 +3,21 @@ package io.holdfast.spring.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.DistributedLock;
-import io.holdfast.spring.internal.transaction.OldEntities;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.LockModeType;
-import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.concurrent.CompletableFuture;
 import org.hibernate.Hibernate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
@@ -32,7 +28,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A locked method that changes an entity whose session does not keep the lock. */
+/** A locked method that changes an entity outside the transaction of its session. */
 @Timeout(60)
 @Tag("G49")
 class SuspendedEntityTest {
@@ -41,7 +37,6 @@ class SuspendedEntityTest {
   private static final Stock STOCK = Managers.bean(new Stock());
 
   private final String name = UUID.randomUUID().toString();
-  private final CapturedLog log = new CapturedLog();
 
   @Qualifier("jpa")
   static class Stock {
@@ -84,32 +79,27 @@ class SuspendedEntityTest {
   }
 
   @BeforeEach
-  void openAccountAndForgetWarnings() throws ReflectiveOperationException {
+  void openAccount() {
     Bank.open(name);
-    var warned = OldEntities.class.getDeclaredField("WARNED");
-    warned.setAccessible(true);
-    ((Set<?>) warned.get(null)).clear();
-    var checks = OldEntities.class.getDeclaredField("LARGE_CHECKS");
-    checks.setAccessible(true);
-    ((Map<?, ?>) checks.get(null)).clear();
-  }
-
-  @AfterEach
-  void closeLog() {
-    log.close();
   }
 
   private Account account() {
     return ENTITIES.find(Account.class, name);
   }
 
-  private void assertOneWarning(Class<?> entity) {
-    assertEquals(1, log.count("ends before Hibernate writes its changes to [" + entity.getName()));
-    assertEquals(1, log.count(Stock.class.getName()));
+  private static boolean isLockHeld() {
+    return Bank.LOCKS.holderAsync("stock").join().isPresent();
   }
 
-  private void assertNoWarning() {
-    assertEquals(0, log.count(Stock.class.getName()));
+  /** On MySQL, the caller's snapshot would hide a newer row, so the change is refused. */
+  private void assertWrittenUnderTheLock(Runnable request) {
+    if (Bank.MYSQL) {
+      String error = assertThrows(IllegalStateException.class, request::run).getMessage();
+      assertTrue(error.contains("REPEATABLE READ"), error);
+    } else {
+      request.run();
+    }
+    assertEquals(Bank.MYSQL ? 0 : 1, Bank.balance(name));
   }
 
   private static void openInView(Runnable request) {
@@ -131,83 +121,25 @@ class SuspendedEntityTest {
           Account lazy = ENTITIES.getReference(Account.class, name);
           suspension.locked(() -> Hibernate.unproxy(lazy, Account.class).balance++);
           assertEquals(stored, Bank.balance(name), "nothing is flushed yet");
+          assertTrue(isLockHeld());
         });
   }
 
   @ParameterizedTest
   @EnumSource
-  void shouldWarnOnceOfAChangeThroughTheCallersLazyReference(Suspension suspension) {
-    depositThroughReference(suspension);
-    depositThroughReference(suspension);
-
-    assertOneWarning(Account.class);
-    assertEquals(2, Bank.balance(name));
+  void shouldKeepTheLockForAChangeThroughTheCallersLazyReference(Suspension suspension) {
+    assertWrittenUnderTheLock(() -> depositThroughReference(suspension));
   }
 
   @ParameterizedTest
   @EnumSource
-  void shouldWarnOfASuspendedTransactionUnderOpenInView(Suspension suspension) {
-    openInView(() -> depositThroughReference(suspension));
-
-    assertOneWarning(Account.class);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void shouldWarnOfAChangeToAFieldThatTheCallerHasChangedToo(Suspension suspension) {
-    CALLER.transaction(
-        () -> {
-          Account loaded = account();
-          loaded.balance++;
-          suspension.locked(() -> loaded.balance++);
-        });
-
-    assertOneWarning(Account.class);
-    assertEquals(2, Bank.balance(name));
+  void shouldKeepTheLockForASuspendedTransactionUnderOpenInView(Suspension suspension) {
+    assertWrittenUnderTheLock(() -> openInView(() -> depositThroughReference(suspension)));
   }
 
   @Test
-  void shouldWarnOfAChangeThatOpenInViewWritesAfterTheLock() {
-    openInView(
-        () -> {
-          STOCK.notSupported(() -> account().balance++);
-          CALLER.transaction(() -> {});
-        });
-
-    assertOneWarning(Account.class);
-    assertEquals(1, Bank.balance(name));
-  }
-
-  @Test
-  void shouldWarnOfAChangeToACollection() {
-    String id = Basket.insert(name);
-    CALLER.transaction(
-        () -> {
-          Basket basket = ENTITIES.find(Basket.class, id);
-          STOCK.requiresNew(basket.lines::clear);
-        });
-
-    assertOneWarning(Basket.class);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"100, 9, 1", "100, 10, 0", "50, 30, 1"})
-  void shouldScanALargeSessionOnlyInTheFirstCalls(int entities, int earlierCalls, int warnings) {
-    var names = IntStream.range(1, entities).mapToObj(i -> name + i).toList();
-    names.forEach(Bank::open);
-    CALLER.transaction(
-        () -> {
-          names.forEach(other -> ENTITIES.find(Account.class, other));
-          Account loaded = account();
-          IntStream.range(0, earlierCalls).forEach(call -> STOCK.requiresNew(() -> {}));
-          STOCK.requiresNew(() -> loaded.balance++);
-        });
-
-    assertEquals(warnings, log.count(Stock.class.getName()));
-  }
-
-  @Test
-  void shouldWarnIfTheMethodFailsAfterTheChange() {
+  void shouldKeepTheLockIfTheMethodFailsAfterTheChange() {
+    assumeFalse(Bank.MYSQL, "the snapshot is refused");
     CALLER.transaction(
         () -> {
           Account loaded = account();
@@ -217,15 +149,39 @@ class SuspendedEntityTest {
                 throw new ArithmeticException();
               };
           assertThrows(ArithmeticException.class, () -> STOCK.requiresNew(work));
+          assertTrue(isLockHeld());
         });
-
-    assertOneWarning(Account.class);
     assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRefuseAChangeToAnOutdatedEntityThatIsNoArgument() {
+    CALLER.transaction(
+        () -> {
+          Account loaded = account();
+          CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
+          RuntimeException refusal =
+              assertThrows(
+                  RuntimeException.class, () -> STOCK.requiresNew(() -> loaded.balance += 5));
+          assertTrue(refusal.getMessage().contains("before the lock"), refusal::getMessage);
+        });
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRefuseAChangeThatOpenInViewWouldWriteAfterTheLock() {
+    openInView(
+        () -> {
+          assertThrows(
+              IllegalStateException.class, () -> STOCK.notSupported(() -> account().balance++));
+          CALLER.transaction(() -> {});
+        });
+    assertEquals(0, Bank.balance(name));
   }
 
   @ParameterizedTest
   @EnumSource
-  void shouldNotWarnIfTheMethodChangesOnlyItsOwnEntity(Suspension suspension) {
+  void shouldReleaseAtOnceIfTheMethodChangesOnlyItsOwnEntity(Suspension suspension) {
     String id = Basket.insert(name);
     Runnable deposit = () -> CALLER.transaction(() -> account().balance++);
     CALLER.transaction(
@@ -237,43 +193,40 @@ class SuspendedEntityTest {
           suspension.locked(deposit);
           assertFalse(Hibernate.isInitialized(basket.billing.payer));
           assertFalse(Hibernate.isInitialized(basket.billing.notes));
+          assertFalse(isLockHeld());
         });
 
-    assertNoWarning();
     assertEquals(2, Bank.balance(name));
   }
 
   @Test
-  void shouldNotWarnIfTheMethodOnlyReadsTheCallersLazyReference() {
+  void shouldReleaseAtOnceIfTheMethodOnlyReadsTheCallersLazyReference() {
     String id = Basket.insert(name);
     CALLER.transaction(
         () -> {
           Basket lazy = ENTITIES.getReference(Basket.class, id);
           STOCK.requiresNew(() -> assertEquals(id, lazy.key()));
+          assertFalse(isLockHeld());
         });
-
-    assertNoWarning();
   }
 
   @Test
-  void shouldNotWarnIfOpenInViewWritesUnderTheLock() {
+  void shouldAllowAChangeIfOpenInViewWritesUnderTheLock() {
     openInView(() -> STOCK.requiresNew(() -> account().balance++));
     openInView(() -> STOCK.notSupported(() -> CALLER.transaction(() -> account().balance++)));
 
-    assertNoWarning();
     assertEquals(2, Bank.balance(name));
   }
 
   @Test
-  void shouldNotWarnIfTheCallerHasTheLock() {
+  void shouldAllowAChangeIfTheCallerHasTheLock() {
     CALLER.lockedTransaction("stock", () -> depositThroughReference(Suspension.REQUIRES_NEW));
 
-    assertNoWarning();
     assertEquals(1, Bank.balance(name));
   }
 
   @Test
-  void shouldNotWarnIfAVersionOrARowLockProtectsTheEntity() {
+  void shouldAllowAChangeIfAVersionOrARowLockProtectsTheEntity() {
     var subscriber = new Customer.Subscriber();
     subscriber.id = name;
     CALLER.transaction(() -> ENTITIES.persist(subscriber));
@@ -284,7 +237,6 @@ class SuspendedEntityTest {
           STOCK.requiresNew(() -> locked.balance = ++versioned.points);
         });
 
-    assertNoWarning();
     assertEquals(1, Bank.balance(name));
   }
 
@@ -297,7 +249,5 @@ class SuspendedEntityTest {
           STOCK.plain(view::close);
           assertFalse(view.isOpen());
         });
-
-    assertNoWarning();
   }
 }

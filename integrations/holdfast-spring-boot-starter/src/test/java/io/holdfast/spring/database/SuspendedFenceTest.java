@@ -13,7 +13,6 @@ import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.CurrentTransaction;
 import io.holdfast.spring.ReactiveLocks;
 import io.holdfast.spring.internal.transaction.BusyConnections;
-import io.holdfast.testkit.LogText;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
 import java.sql.Connection;
@@ -168,7 +167,7 @@ class SuspendedFenceTest {
     outer(
             access,
             execute(access, "TRUNCATE TABLE holdfast_scratch")
-                .then(inNewTransaction ? access.newTransaction(again) : again))
+                .then(inNewTransaction ? access.newTransaction(again).then(access.fence()) : again))
         .block();
     Bank.SQL.execute("DROP TABLE holdfast_scratch");
   }
@@ -215,13 +214,14 @@ class SuspendedFenceTest {
   }
 
   @Test
-  void shouldFenceWhileTheSuspendedTransactionReadsALongResult() {
+  void shouldVerifyOrRefuseAFenceWhileTheSuspendedTransactionReadsALongResult() {
     String digits =
         IntStream.range(0, 50)
             .mapToObj(i -> "SELECT " + i + " AS n")
             .collect(Collectors.joining(" UNION ALL ", "(", ")"));
     String rows = "SELECT a.n FROM %1$s a, %1$s b, %1$s c".formatted(digits);
-    outer(
+    Mono<Void> reactive =
+        outer(
             Access.R2DBC,
             Bank.REACTIVE_SQL
                 .sql(rows)
@@ -230,19 +230,27 @@ class SuspendedFenceTest {
                 .index()
                 .concatMap(
                     row -> row.getT1() < 3 ? inner(Access.R2DBC, Mono.empty()) : Mono.empty())
-                .then())
-        .block();
-
+                .then());
+    reactive.block();
     var streaming = new JdbcTemplate(Bank.SQL.getDataSource());
     streaming.setFetchSize(Bank.MYSQL_SERVER ? Integer.MIN_VALUE : 10);
-    METHODS.fencedTransaction(
-        name,
+    Runnable stream =
         () -> {
           try (var all = streaming.queryForStream(rows, (row, index) -> index)) {
             all.limit(3).forEach(row -> inner(Access.JDBC, Mono.empty()).block());
           }
-        });
-    assertEquals(6, Bank.balance(name));
+        };
+    assertRefusedIf(Bank.MYSQL, () -> METHODS.fencedTransaction(name, stream));
+    assertEquals(Bank.MYSQL ? 3 : 6, Bank.balance(name));
+  }
+
+  private static void assertRefusedIf(boolean unverifiable, Runnable call) {
+    if (unverifiable) {
+      String error = assertThrows(IllegalStateException.class, call::run).getMessage();
+      assertTrue(error.contains("Fence only the inner transaction"), error);
+    } else {
+      call.run();
+    }
   }
 
   @Test
@@ -273,7 +281,7 @@ class SuspendedFenceTest {
     streaming.setFetchSize(10);
     ResultSetExtractor<Boolean> isLoaded =
         rows -> {
-          inner(Access.JDBC, Mono.empty()).block();
+          assertRefusedIf(true, inner(Access.JDBC, Mono.empty())::block);
           return rows.unwrap(org.mariadb.jdbc.client.result.Result.class).loaded();
         };
     METHODS.fencedTransaction(
@@ -281,17 +289,17 @@ class SuspendedFenceTest {
   }
 
   @Test
-  void shouldFenceDuringACopyOfTheSuspendedTransaction() {
+  void shouldRefuseAFenceDuringACopyOfTheSuspendedTransaction() {
     assumeFalse(Bank.H2 || Bank.MYSQL);
     ConnectionCallback<Long> load =
         connection -> {
           var copy =
               connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY ledger FROM STDIN");
-          inner(Access.JDBC, Mono.empty()).block();
+          assertRefusedIf(true, inner(Access.JDBC, Mono.empty())::block);
           return copy.endCopy();
         };
     METHODS.fencedTransaction(name, () -> Bank.SQL.execute(load));
-    assertEquals(1, Bank.balance(name));
+    assertEquals(0, Bank.balance(name));
   }
 
   @Test
@@ -350,10 +358,10 @@ class SuspendedFenceTest {
               access,
               execute(access, forget)
                   .then(execute(access, "COMMIT"))
-                  .then(inner(access, Mono.empty())))
+                  .then(inner(access, Mono.empty()))
+                  .then(Mono.fromRunnable(() -> assertTrue(hasRow(Bank.SQL))))
+                  .then(access.fence()))
           .block();
-
-      assertTrue(hasRow(Bank.SQL), "round " + i);
     }
   }
 
@@ -425,7 +433,7 @@ class SuspendedFenceTest {
   }
 
   @Test
-  void shouldWarnOnceOfTenantsWhoseSchemasShareTheFenceTable() {
+  void shouldRelyOnTheFenceOfATenantWhoseSchemaSharesTheTable() {
     assumeFalse(Bank.MYSQL, "a schema is a catalog there");
     Bank.SQL.execute("CREATE SCHEMA IF NOT EXISTS holdfast_tenant");
     var opened = new AtomicInteger();
@@ -437,29 +445,28 @@ class SuspendedFenceTest {
                 if (opened.getAndIncrement() > 0) {
                   statement.execute(
                       Bank.H2
-                          ? "SET SCHEMA holdfast_tenant"
+                          ? "SET SCHEMA holdfast_tenant; SET SCHEMA_SEARCH_PATH holdfast_tenant, public"
                           : "SET search_path = holdfast_tenant, public");
                 }
               }
               return connection;
             });
-    try (var log = new LogText()) {
-      METHODS.locked(
-          name,
-          () ->
-              transactions.executeWithoutResult(
-                  outer -> {
-                    CurrentTransaction.fence();
-                    transactions.executeWithoutResult(first -> CurrentTransaction.fence());
-                    transactions.executeWithoutResult(second -> CurrentTransaction.fence());
-                  }));
-      assertEquals(1, log.lines("URLs or schemas differ"));
-    }
+
+    METHODS.locked(
+        name,
+        () ->
+            transactions.executeWithoutResult(
+                outer -> {
+                  CurrentTransaction.fence();
+                  transactions.executeWithoutResult(first -> CurrentTransaction.fence());
+                  transactions.executeWithoutResult(second -> CurrentTransaction.fence());
+                }));
+    assertTrue(hasRow(Bank.SQL));
     Bank.SQL.execute("DROP SCHEMA holdfast_tenant");
   }
 
   @Test
-  void shouldSendNoFurtherStatementWithoutASuspendedTransaction() {
+  void shouldSendOnlyTheFencesOwnStatementsWithoutASuspendedTransaction() {
     METHODS.fencedTransaction(name, () -> {});
     var sent = new ArrayList<String>();
     var transactions =
@@ -469,7 +476,7 @@ class SuspendedFenceTest {
               MethodInterceptor record =
                   call -> {
                     String method = call.getMethod().getName();
-                    if (method.matches(".*Statement|getCatalog|getSchema|isValid")) {
+                    if (method.matches(".*Statement|getSchema|isValid")) {
                       sent.add(
                           method.startsWith("prepare") ? (String) call.getArguments()[0] : method);
                     }
@@ -492,8 +499,11 @@ class SuspendedFenceTest {
             insert + "DUPLICATE KEY UPDATE resource = resource",
             select + " FOR UPDATE",
             select,
-            update);
-    assertEquals(Bank.MYSQL ? onMySql : List.of(Bank.H2 ? update : upsert), sent);
+            update,
+            select + " FOR UPDATE");
+    sent.replaceAll(sql -> sql.replaceFirst("`.*`\\.", ""));
+    var onH2 = List.of(update, select + " FOR UPDATE");
+    assertEquals(Bank.MYSQL ? onMySql : Bank.H2 ? onH2 : List.of(upsert), sent);
   }
 
   private interface Connections {

@@ -1,11 +1,10 @@
 package io.holdfast.spring.protection;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.spring.Applications;
-import io.holdfast.spring.CapturedLog;
 import io.holdfast.spring.DistributedLock;
+import io.holdfast.spring.LeaderOnly;
 import jakarta.annotation.security.RolesAllowed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,61 +17,44 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Beans in a cycle whose scheduled methods their proxy would break or change. */
 @Timeout(60)
 @Tag("extended")
 class BeanCycleTest {
   private static final String LEAP_DAY = "0 0 0 29 2 *";
+  private static final String CYCLES = "spring.main.allow-circular-references=true";
 
   static class Cyclic {
     @Autowired Cyclic self;
-    int runs;
 
     @Scheduled(cron = LEAP_DAY)
-    @DistributedLock("invoices")
-    void send() {
-      assertFalse(TransactionSynchronizationManager.isActualTransactionActive());
-      runs++;
-    }
-
-    int runs() {
-      return runs;
-    }
+    @LeaderOnly
+    void send() {}
   }
 
   static class WithPrivateTask extends Cyclic {
     @Scheduled(cron = LEAP_DAY)
     @SuppressWarnings("UnusedMethod") // Spring calls it.
-    private void tick() {
-      runs++;
-    }
+    private void tick() {}
   }
 
   static class WithFinalTask extends Cyclic {
     @Scheduled(cron = LEAP_DAY)
-    final void tick() {
-      runs++;
-    }
+    final void tick() {}
   }
 
   @Transactional(readOnly = true)
   static class WithTransaction extends Cyclic {
     @Scheduled(cron = LEAP_DAY)
-    void tick() {
-      send();
-    }
+    void tick() {}
   }
 
   @RolesAllowed("clerk")
   static class WithSecurity extends Cyclic {
     @Scheduled(cron = LEAP_DAY)
-    void tick() {
-      runs++;
-    }
+    void tick() {}
   }
 
   @EnableScheduling
@@ -94,14 +76,12 @@ class BeanCycleTest {
   static class Mailer {}
 
   @Test
-  void shouldWarnIfSpringAbandonsTheBean() {
-    try (var log = new CapturedLog()) {
-      Applications.start(
-              Mailer.class, Applications.MEMORY, "spring.main.allow-circular-references=true")
-          .close();
+  void shouldRefuseABeanThatSpringAbandons() {
+    String message =
+        Applications.refusal(() -> Applications.start(Mailer.class, Applications.MEMORY, CYCLES));
 
-      assertEquals(1, log.count("send() may run unprotected", "Break the cycle"));
-    }
+    assertTrue(
+        message.contains("send() would run unprotected") && message.contains("@Lazy"), message);
   }
 
   @ParameterizedTest
@@ -112,22 +92,13 @@ class BeanCycleTest {
         WithTransaction.class,
         WithSecurity.class
       })
-  void shouldLeaveTheBeanAsItIsAndLogOneError(Class<?> bean) {
-    try (var log = new CapturedLog();
-        var context =
-            Applications.start(
-                Shop.class,
-                Applications.MEMORY,
-                "spring.main.sources=" + bean.getName(),
-                "spring.main.allow-circular-references=true")) {
-      context
-          .getBean(ScheduledTaskHolder.class)
-          .getScheduledTasks()
-          .forEach(each -> each.getTask().getRunnable().run());
+  void shouldRefuseTheBean(Class<?> bean) {
+    String sources = "spring.main.sources=" + bean.getName();
 
-      assertEquals(2, context.getBean(Cyclic.class).runs());
-      assertEquals(1, log.count("runs unprotected"));
-      assertEquals(1, log.count("ERROR", "send() runs unprotected", "tick", "to a new bean"));
-    }
+    String message =
+        Applications.refusal(
+            () -> Applications.start(Shop.class, Applications.MEMORY, sources, CYCLES));
+
+    assertTrue(message.matches(".*send.. would run unprotected.* tick.*to a new bean.*"), message);
   }
 }

@@ -59,33 +59,51 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("extended")
 @SuppressWarnings("try") // Some contexts only have to start.
 class BeanLifecycleTest {
-  static class Schema implements InitializingBean, DisposableBean {
+  static class Initializing implements InitializingBean {
     @Override
     @DistributedLock("schema")
     public void afterPropertiesSet() {}
+  }
 
-    @DistributedLock("schema")
-    public void create() {}
-
-    @DistributedLock("schema")
-    public void drop() {}
-
+  static class Disposable implements DisposableBean {
     @Override
     @DistributedLock("schema")
     public void destroy() {}
   }
 
+  static class Schema {
+    @DistributedLock("schema")
+    public void close() {}
+  }
+
+  static class InitMethod {
+    @Bean(initMethod = "close", destroyMethod = "")
+    Schema schema() {
+      return new Schema();
+    }
+  }
+
+  static class DestroyMethod {
+    @Bean(destroyMethod = "close")
+    Schema schema() {
+      return new Schema();
+    }
+  }
+
+  static class InferredDestroyMethod {
+    @Bean
+    Schema schema() {
+      return new Schema();
+    }
+  }
+
   static class Relay implements SmartLifecycle {
     @Override
-    @DistributedLock("relay")
     public void start() {}
 
     @Override
     @DistributedLock("relay")
     public void stop() {}
-
-    @DistributedLock("relay")
-    public void close() {}
 
     @Override
     public boolean isRunning() {
@@ -93,31 +111,20 @@ class BeanLifecycleTest {
     }
   }
 
-  static class Callbacks {
-    @Bean(initMethod = "create", destroyMethod = "drop")
-    Schema schema() {
-      return new Schema();
-    }
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Initializing.class,
+        Disposable.class,
+        InitMethod.class,
+        DestroyMethod.class,
+        InferredDestroyMethod.class,
+        Relay.class
+      })
+  void shouldRefuseACallbackThatBypassesTheProxy(Class<?> beans) {
+    String message = Applications.refusal(() -> Applications.start(beans, Applications.MEMORY));
 
-    @Bean
-    Relay relay() {
-      return new Relay();
-    }
-
-    @Bean
-    Relay secondRelay() {
-      return new Relay();
-    }
-  }
-
-  @Test
-  void shouldWarnOnceOfEachCallbackThatBypassesTheProxy() {
-    try (var log = new CapturedLog();
-        var context = Applications.start(Callbacks.class, Applications.MEMORY)) {
-      var callbacks = List.of("afterPropertiesSet", "create", "drop", "destroy", "stop", "close");
-      callbacks.forEach(name -> assertEquals(1, log.count(name + "() runs unprotected"), name));
-      assertEquals(callbacks.size(), log.count("runs unprotected"));
-    }
+    assertTrue(message.contains("when Spring initializes, stops or destroys bean"), message);
   }
 
   static class Accounts {
@@ -136,7 +143,7 @@ class BeanLifecycleTest {
     void seed() {}
   }
 
-  /** Follows the remedies of the warnings. */
+  /** Follows the remedies of the refusals. */
   @Import(Accounts.class)
   static class Correct {
     @Bean
@@ -160,7 +167,7 @@ class BeanLifecycleTest {
     try (var log = new CapturedLog();
         var context = Applications.start(Correct.class, Applications.MEMORY)) {
       context.getBean(Accounts.class).seed();
-      assertEquals(0, log.count("runs unprotected") + log.count("is skipped"));
+      assertEquals(0, log.count("is skipped"));
     }
   }
 
@@ -208,10 +215,11 @@ class BeanLifecycleTest {
   @SuppressWarnings("serial")
   static class SeedingAdvisor extends NameMatchMethodPointcutAdvisor {
     final Users users;
+    final IllegalStateException refusal;
 
     SeedingAdvisor(Users users) {
       this.users = users;
-      users.addAdministrator();
+      this.refusal = assertThrows(IllegalStateException.class, users::addAdministrator);
     }
   }
 
@@ -230,15 +238,15 @@ class BeanLifecycleTest {
 
   @ParameterizedTest
   @ValueSource(classes = {Users.class, PrototypeUsers.class})
-  void shouldWarnOfAFencedCallBeforeSpringHasTransactions(Class<?> users) {
-    try (var log = new CapturedLog();
-        var context =
-            Applications.start(
-                SeedingRealm.class,
-                Applications.MEMORY,
-                "async=true",
-                "spring.main.sources=" + users.getName())) {
-      assertEquals(1, log.count("addAdministrator()", "without its transaction and fence"));
+  void shouldRefuseAFencedCallBeforeSpringHasTransactions(Class<?> users) {
+    try (var context =
+        Applications.start(
+            SeedingRealm.class,
+            Applications.MEMORY,
+            "async=true",
+            "spring.main.sources=" + users.getName())) {
+      String refusal = context.getBean(SeedingAdvisor.class).refusal.getMessage();
+      assertTrue(refusal.contains("ApplicationReadyEvent"), refusal);
 
       context.getBean(SeedingAdvisor.class).users.addAdministrator();
       assertEquals(List.of("users"), Database.fences(context));
@@ -453,7 +461,9 @@ class BeanLifecycleTest {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var rivals = Locks.on(node.store())) {
       WaitingExecutor executor;
-      try (var context = Applications.start(beans, "holdfast.url=" + node.url().orElseThrow())) {
+      try (var context =
+          Applications.start(
+              beans, "holdfast.url=" + node.url().orElseThrow(), Applications.NO_PREFIX)) {
         executor = context.getBean(WaitingExecutor.class);
         executor.rival = rivals.mutex("billing");
         var task =

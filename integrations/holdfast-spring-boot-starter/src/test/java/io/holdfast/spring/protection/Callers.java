@@ -29,6 +29,7 @@ import org.springframework.kafka.annotation.EnableKafka;
 import org.springframework.kafka.config.KafkaListenerContainerFactory;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.retry.ExhaustedRetryException;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -106,8 +107,8 @@ class Callers {
     for (Runnable failing : List.<Runnable>of(work::springRetry, work::failOver)) {
       try {
         failing.run();
-      } catch (ArithmeticException expected) {
-        // A bean without a proxy does not recover.
+      } catch (ArithmeticException | ExhaustedRetryException expected) {
+        // Not every bean has a fallback, and Spring Retry finds no inherited recovery method.
       }
     }
     context

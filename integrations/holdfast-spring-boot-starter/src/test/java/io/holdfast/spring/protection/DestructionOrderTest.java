@@ -111,7 +111,8 @@ class DestructionOrderTest {
 
   @Test
   void shouldDrainTheLocksAfterABeanThatInjectsTheProviderLazily() {
-    var context = Applications.start(EarlyLazyUser.class, Applications.MEMORY);
+    var context =
+        Applications.start(EarlyLazyUser.class, Applications.MEMORY, Applications.NO_PREFIX);
     var user = context.getBean(LazyUser.class);
     var task = new LockConfiguration(Instant.now(), "billing", Duration.ofHours(1), Duration.ZERO);
     user.provider.lock(task).orElseThrow().unlock();

@@ -20,6 +20,8 @@ import org.springframework.core.Ordered;
 /** The ways in which the bean {@code work} is created. */
 enum Origin {
   PLAIN(Plain.class),
+  WITH_FALLBACK(Recovering.class),
+  JDK_PROXY_WITH_FALLBACK(Recovering.class),
   LAZY(OnDemand.class),
   JDK_PROXY(Plain.class),
   REFRESH_SCOPE(Refreshed.class),
@@ -44,7 +46,8 @@ enum Origin {
 
   boolean hasProxy() {
     return switch (this) {
-      case NEEDED_BY_ORDERED_POST_PROCESSOR,
+      case JDK_PROXY_WITH_FALLBACK,
+          NEEDED_BY_ORDERED_POST_PROCESSOR,
           FETCHED_BY_FACTORY_POST_PROCESSOR,
           REGISTERED_SINGLETON,
           ASPECT,
@@ -63,8 +66,9 @@ enum Origin {
           FACTORY_BEAN,
           NEEDED_BY_POST_PROCESSOR,
           NEEDED_BY_LATER_ADVISOR ->
-          Set.of("activator");
-      default -> Set.of();
+          Set.of("activator", "fallback");
+      case WITH_FALLBACK -> Set.of("recover");
+      default -> Set.of("fallback");
     };
   }
 
@@ -74,6 +78,13 @@ enum Origin {
     @Bean
     Work work() {
       return new Work();
+    }
+  }
+
+  static class Recovering {
+    @Bean
+    Work work() {
+      return new Work.WithFallback();
     }
   }
 

@@ -155,7 +155,6 @@ public class Work implements WorkMethods {
   }
 
   @Override
-  @Retry(name = "work", fallbackMethod = "fallback")
   public void failOver() {
     throw new ArithmeticException();
   }
@@ -197,5 +196,14 @@ public class Work implements WorkMethods {
   @ApplicationModuleListener
   public void modulith(Placed event) {
     note("modulith");
+  }
+
+  /** Resilience4j calls a fallback through a subclass proxy, but not through a JDK proxy. */
+  static class WithFallback extends Work {
+    @Override
+    @Retry(name = "work", fallbackMethod = "fallback")
+    public void failOver() {
+      super.failOver();
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.shedlock.HoldfastLockProvider;
+import io.holdfast.shedlock.ShedLockOptions;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.internal.method.LockedProxy;
 import io.holdfast.testkit.Eventually;
@@ -38,6 +39,7 @@ enum Work {
   ASYNC_METHOD,
   MONO_METHOD,
   SHEDLOCK,
+  LEASED_SHEDLOCK,
   LEADER,
   JOB,
   SPREAD_JOB,
@@ -95,17 +97,23 @@ enum Work {
   }
 
   boolean usesLockClient() {
-    return !isSupervised() && this != SHEDLOCK;
+    return !isSupervised() && this != SHEDLOCK && this != LEASED_SHEDLOCK;
   }
 
   /** Opens a client that runs {@code body} once it has the lock {@code name}. */
   Client start(
       KeyValueStore store, UnaryOperator<LocksOptions> options, String name, Runnable body) {
     switch (this) {
-      case SHEDLOCK -> {
+      case SHEDLOCK, LEASED_SHEDLOCK -> {
         var threads = ThreadScheduler.create(name);
-        var provider = HoldfastLockProvider.on(store, options.apply(LocksOptions.on(threads)));
-        inBackground(() -> runTask(provider, name, body));
+        var chosen = options.apply(LocksOptions.on(threads));
+        var tasks =
+            this == SHEDLOCK
+                ? ShedLockOptions.DEFAULT
+                : ShedLockOptions.DEFAULT.takeoverAfterLease();
+        var provider = HoldfastLockProvider.on(store, chosen, tasks);
+        Duration maximum = this == SHEDLOCK ? chosen.leaseTtl().multipliedBy(3) : LONG;
+        inBackground(() -> runTask(provider, name, maximum, body));
         return new Client(
             () -> {
               provider.close();
@@ -122,7 +130,7 @@ enum Work {
       case JOB, SPREAD_JOB -> {
         var jobs = Jobs.on(store, options);
         jobs.start(
-            this == JOB ? JobOptions.DEFAULT : JobOptions.DEFAULT.spread(),
+            this == JOB ? JobOptions.DEFAULT.onLeader() : JobOptions.DEFAULT.spread(),
             Job.every(name, Duration.ofSeconds(1), run -> body.run()));
         return new Client(jobs::close, jobs::drain, null);
       }
@@ -167,13 +175,15 @@ enum Work {
     };
   }
 
-  private static boolean runTask(HoldfastLockProvider provider, String name, Runnable body)
+  private static boolean runTask(
+      HoldfastLockProvider provider, String name, Duration maximum, Runnable body)
       throws Exception {
     Eventually.until(
         LONG,
         "the task has run",
         () -> {
-          var lock = provider.lock(new LockConfiguration(Instant.now(), name, LONG, Duration.ZERO));
+          var lock =
+              provider.lock(new LockConfiguration(Instant.now(), name, maximum, Duration.ZERO));
           if (lock.isPresent()) {
             body.run();
             lock.get().unlock();

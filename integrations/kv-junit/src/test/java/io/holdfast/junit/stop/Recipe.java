@@ -7,6 +7,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockOwnershipException;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.locks.ThreadOwnedReadWriteLock;
 import io.holdfast.schedule.Job;
@@ -106,7 +107,7 @@ enum Recipe {
       case JOBS, SPREAD_JOBS -> {
         var jobs = client.newJobs();
         jobs.start(
-            this == JOBS ? JobOptions.DEFAULT : JobOptions.DEFAULT.spread(),
+            this == JOBS ? JobOptions.DEFAULT.onLeader() : JobOptions.DEFAULT.spread(),
             Job.every(NAME, Duration.ofSeconds(1), run -> block(work)));
         yield closing(jobs::close);
       }
@@ -181,9 +182,14 @@ enum Recipe {
   @SuppressWarnings("LockNotBeforeTry") // The caller closes the result.
   private static AutoCloseable lock(ThreadOwnedLock lock) throws InterruptedException {
     lock.lockInterruptibly();
+    // A client that closes keeps the lock until this thread has stopped and unlocked it.
+    Thread holder = Thread.currentThread();
+    lock.currentHold().onLost(reason -> holder.interrupt());
     return () -> {
-      if (lock.isHeldByCurrentThread()) {
+      try {
         lock.unlock();
+      } catch (LockOwnershipException lost) {
+        // The scenario checks what is left in the store.
       }
     };
   }

@@ -1,13 +1,13 @@
 package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads and writes {@code .env} files. Names are kept as written, and nothing is expanded. */
 final class EnvFile {
-  private static final Pattern IGNORED = Pattern.compile("\\s+|#[^\\n]*");
+  private static final Pattern IGNORED = Pattern.compile("(?:\\s++|#[^\\n]*+)++");
   private static final Pattern NAME = Pattern.compile("(?:export[ \\t]+)?([^\\s=]+)[ \\t]*=");
   private static final Pattern QUOTED =
       Pattern.compile(
@@ -34,6 +34,7 @@ final class EnvFile {
     if (!name.lookingAt()) {
       throw settings.error(line, "expected NAME=VALUE, or a comment that starts with '#'");
     }
+    settings.checkPath(name.group(1), line);
     Matcher value = QUOTED.matcher(text).region(name.end(), text.length());
     if (value.lookingAt()) {
       settings.add(
@@ -64,7 +65,7 @@ final class EnvFile {
                 });
   }
 
-  static String write(SortedMap<String, String> settings) {
+  static String write(Map<String, String> settings) {
     var text = new StringBuilder();
     settings.forEach(
         (key, value) -> {

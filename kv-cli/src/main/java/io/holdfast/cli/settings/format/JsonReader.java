@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,11 +39,17 @@ final class JsonReader {
       if (parser.nextToken() != null) {
         throw settings.error(line(parser), "a second document starts here: merge the two objects");
       }
+    } catch (StreamConstraintsException e) {
+      throw settings.error(
+          1, e.getOriginalMessage().replaceFirst(", from `.*`", "") + ": shorten it");
     } catch (JsonProcessingException e) {
       throw settings.error(
           e.getLocation() == null ? 1 : e.getLocation().getLineNr(),
           "invalid JSON: "
-              + e.getOriginalMessage().replaceFirst("( \\([^(]*\\[Source|: enable `).*", ""));
+              + e.getOriginalMessage()
+                  .replaceFirst("( \\([^(]*\\[Source|: enable `).*", "")
+                  // An unquoted word may be a password.
+                  .replaceFirst("(?s)token '.*'(?=: was expecting)", "token"));
     } catch (IOException e) {
       throw new UncheckedIOException("unexpected failure reading a string", e);
     }
@@ -50,6 +57,7 @@ final class JsonReader {
 
   private void flatten(String key, JsonParser parser, int depth) throws IOException {
     int line = line(parser);
+    settings.checkPath(key, line);
     if (parser.currentToken().isStructStart()) {
       settings.visit(depth, line);
     }

@@ -19,7 +19,11 @@ final class ProfileExpression {
   ProfileExpression(String text, Assignment origin, Set<String> active) {
     this.origin = origin;
     this.active = active;
-    if (text.length() > MAX_LENGTH || text.contains("${")) {
+    if (text.length() > MAX_LENGTH) {
+      throw origin.error(
+          "a profile expression can have at most " + MAX_LENGTH + " characters: shorten it");
+    }
+    if (text.contains("${")) {
       throw malformed();
     }
     for (String token : text.split("(?=[()&|!])|(?<=[()&|!])", -1)) {

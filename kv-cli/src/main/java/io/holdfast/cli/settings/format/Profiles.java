@@ -1,11 +1,13 @@
 package io.holdfast.cli.settings.format;
 
+import io.holdfast.config.internal.naming.SettingNames;
+import io.holdfast.kv.InvalidArgumentException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Selects the documents that Spring Boot activates for some profiles. Not thread-safe. */
 final class Profiles {
@@ -14,6 +16,9 @@ final class Profiles {
 
   /** The spelling of the condition before Spring Boot 2.4. */
   private static final String LEGACY = "spring.profiles";
+
+  private static final int MAX_PROFILES = 100;
+  private static final Pattern COMMA = Pattern.compile(",");
 
   private final boolean chosen;
   private final Set<String> active = new LinkedHashSet<>();
@@ -35,7 +40,11 @@ final class Profiles {
     while (!pending.isEmpty()) {
       String profile = pending.pop();
       if (active.add(profile)) {
-        String group = SettingKeys.relaxed("spring.profiles.group." + profile);
+        if (active.size() > MAX_PROFILES) {
+          throw new InvalidArgumentException(
+              "an import can activate at most " + MAX_PROFILES + " profiles: include fewer");
+        }
+        String group = SettingNames.relaxed("spring.profiles.group." + profile);
         List<String> members = List.of();
         for (List<Assignment> document : common) {
           List<Assignment> found = named(document, group);
@@ -68,7 +77,7 @@ final class Profiles {
         var settings = new ArrayList<>(document);
         settings.removeAll(Set.copyOf(conditions));
         for (Assignment each : settings) {
-          if (SettingKeys.relaxed(each.name()).startsWith(ACTIVATE)) {
+          if (SettingNames.relaxed(each.name()).startsWith(ACTIVATE)) {
             throw each.error(
                 "'" + each.name() + "' depends on where the service runs: use a profile instead");
           }
@@ -105,17 +114,23 @@ final class Profiles {
     return document.stream()
         .filter(
             each -> {
-              String found = SettingKeys.relaxed(each.name());
+              String found = SettingNames.relaxed(each.name());
               return found.equals(name) || found.startsWith(name + "[");
             })
         .toList();
   }
 
   private static List<String> words(List<Assignment> list) {
-    return list.stream()
-        .flatMap(each -> Arrays.stream(each.value().split(",", -1)))
-        .map(String::strip)
-        .filter(word -> !word.isEmpty())
-        .toList();
+    List<String> words =
+        list.stream()
+            .flatMap(each -> COMMA.splitAsStream(each.value()))
+            .map(String::strip)
+            .filter(word -> !word.isEmpty())
+            .limit(MAX_PROFILES + 1)
+            .toList();
+    if (words.size() > MAX_PROFILES) {
+      throw list.get(0).error("a list can have at most " + MAX_PROFILES + " profiles: shorten it");
+    }
+    return words;
   }
 }

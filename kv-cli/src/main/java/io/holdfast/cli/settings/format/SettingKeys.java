@@ -1,10 +1,15 @@
 package io.holdfast.cli.settings.format;
 
+import static io.holdfast.config.internal.naming.SettingNames.dotted;
+import static io.holdfast.config.internal.naming.SettingNames.relaxed;
+
+import io.holdfast.config.internal.naming.SettingNames;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,16 +25,15 @@ import java.util.stream.Collectors;
 public final class SettingKeys {
   private static final Pattern ELEMENT = Pattern.compile("(.*[^.])\\[(\\d{1,9})]");
 
-  /** The brackets that can be dropped without changing the map key that Spring binds. */
-  private static final Pattern BRACKETS = Pattern.compile("(^|\\.?)\\[([\\w-]+|[\\w.-]+(?=]$))]");
-
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]");
-  private static final int MAX_NAME_LENGTH = 1024;
 
   private SettingKeys() {}
 
-  /** Overlays documents in order. As in Spring Boot, a list replaces the whole earlier list. */
-  static SortedMap<String, String> merge(List<List<Assignment>> documents) {
+  /**
+   * Overlays documents in order. As in Spring Boot, a list replaces the whole earlier list, and the
+   * keys of a later document come first.
+   */
+  static Map<String, String> merge(List<List<Assignment>> documents) {
     var merged = new TreeMap<String, List<Assignment>>();
     for (List<Assignment> document : documents) {
       for (Assignment each : document) {
@@ -40,7 +44,7 @@ public final class SettingKeys {
         merged.remove(name);
         int list = each.name().indexOf("[0]");
         if (list > 0) {
-          String root = relaxed(withoutBrackets(each.name().substring(0, list)));
+          String root = relaxed(dotted(each.name().substring(0, list)));
           merged.remove(root);
           merged.subMap(root + ".0", root + ".:").clear();
         }
@@ -49,17 +53,24 @@ public final class SettingKeys {
         merged.computeIfAbsent(relaxed(key(each)), name -> new ArrayList<>()).add(each);
       }
     }
-    return flatten(merged.values().stream().flatMap(List::stream).toList());
+    return inOrder(flatten(merged.values().stream().flatMap(List::stream).toList()), documents);
   }
 
-  /** Returns the form in which Spring compares names, so that maxSize equals max-size. */
-  public static String relaxed(String key) {
-    return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
-  }
-
-  /** Like {@link #relaxed}, for a key that may be spelled with brackets. */
-  public static String canonical(String key) {
-    return relaxed(withoutBrackets(key)).replace(".[", "[");
+  private static Map<String, String> inOrder(
+      Map<String, String> values, List<List<Assignment>> documents) {
+    var ordered = new LinkedHashMap<String, String>();
+    for (int i = documents.size() - 1; i >= 0; i--) {
+      for (Assignment each : documents.get(i)) {
+        String own = dotted(each.name());
+        String key =
+            values.containsKey(own) ? own : SettingNames.listOfElement(each.name()).orElse(own);
+        if (values.containsKey(key)) {
+          ordered.putIfAbsent(key, values.get(key));
+        }
+      }
+    }
+    ordered.putAll(values);
+    return ordered;
   }
 
   private static SortedMap<String, String> flatten(List<Assignment> assignments) {
@@ -70,7 +81,7 @@ public final class SettingKeys {
       Matcher element = ELEMENT.matcher(each.name());
       if (element.matches()) {
         lists
-            .computeIfAbsent(withoutBrackets(element.group(1)), name -> new TreeMap<>())
+            .computeIfAbsent(dotted(element.group(1)), name -> new TreeMap<>())
             .put(Integer.valueOf(element.group(2)), each);
       }
     }
@@ -93,13 +104,17 @@ public final class SettingKeys {
   private static boolean canJoin(SortedMap<Integer, Assignment> elements, int keysBelow) {
     return keysBelow == elements.size()
         && elements.lastKey() == elements.size() - 1
-        && elements.values().stream()
-            .map(Assignment::value)
-            .allMatch(
-                value ->
-                    (!value.isEmpty() || keysBelow > 1)
-                        && !value.contains(",")
-                        && value.equals(value.strip().trim()));
+        && canJoin(elements.values().stream().map(Assignment::value).toList());
+  }
+
+  /** Returns whether a list reads back unchanged from one comma-separated value. */
+  public static boolean canJoin(List<String> elements) {
+    return elements.stream()
+        .allMatch(
+            value ->
+                (!value.isEmpty() || elements.size() > 1)
+                    && !value.contains(",")
+                    && value.equals(value.strip().trim()));
   }
 
   private static boolean hasSection(SortedMap<String, ?> settings, String key) {
@@ -116,9 +131,6 @@ public final class SettingKeys {
 
   private static String key(Assignment assignment) {
     String name = assignment.name();
-    if (name.length() > MAX_NAME_LENGTH) {
-      throw assignment.error("a key has " + name.length() + " characters: shorten it");
-    }
     Matcher invisible = INVISIBLE.matcher(name);
     if (invisible.find()) {
       throw assignment.error(
@@ -126,13 +138,9 @@ public final class SettingKeys {
               .formatted(name, invisible.group().codePointAt(0)));
     }
     try {
-      return Names.checkKey(withoutBrackets(name));
+      return Names.checkKey(dotted(name));
     } catch (InvalidArgumentException e) {
       throw assignment.error(String.valueOf(e.getMessage()));
     }
-  }
-
-  private static String withoutBrackets(String name) {
-    return BRACKETS.matcher(name).replaceAll(part -> part.start() == 0 ? "$2" : ".$2");
   }
 }

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Reads a settings file, and the files beside it that belong to its profiles. Single-use. */
@@ -17,6 +17,7 @@ public final class SettingsFiles {
   private final SettingsFormat format;
   private final Consumer<String> notes;
   private final List<Assignment> retyped = new ArrayList<>();
+  private List<Assignment> assignments = List.of();
 
   public SettingsFiles(SettingsFormat format, Consumer<String> notes) {
     this.format = format;
@@ -27,8 +28,8 @@ public final class SettingsFiles {
     return file.equals("-") ? "standard input" : file;
   }
 
-  /** Reads {@code file}, or standard input if it is {@code -}. */
-  public SortedMap<String, String> read(String file, List<String> requested) {
+  /** Reads {@code file}, or standard input if it is {@code -}. The keys keep their order. */
+  public Map<String, String> read(String file, List<String> requested) {
     List<List<Assignment>> main = documents(file);
     var profiles = new Profiles(requested, main);
     var selected = new ArrayList<>(profiles.select(main));
@@ -44,15 +45,26 @@ public final class SettingsFiles {
     }
     unknown.removeIf(profiles::isMentioned);
     unknown.forEach(name -> notes.accept("no document or file names the profile '" + name + "'"));
-    SortedMap<String, String> settings = SettingKeys.merge(selected);
-    noteRetyped(selected);
+    Map<String, String> settings = SettingKeys.merge(selected);
+    assignments = selected.stream().flatMap(List::stream).toList();
+    noteRetyped();
     return settings;
   }
 
-  private void noteRetyped(List<List<Assignment>> selected) {
+  /**
+   * Returns the names that {@link #read} found to be lists. An empty value may be an empty list.
+   */
+  public List<String> lists() {
+    return assignments.stream()
+        .filter(each -> each.name().indexOf("[0]") > 0 || each.value().isEmpty())
+        .map(each -> each.name().replaceFirst("(?<=.)\\.?\\[0].*", ""))
+        .distinct()
+        .toList();
+  }
+
+  private void noteRetyped() {
     Set<Assignment> marked = Set.copyOf(retyped);
-    List<Assignment> found =
-        selected.stream().flatMap(List::stream).filter(marked::contains).toList();
+    List<Assignment> found = assignments.stream().filter(marked::contains).toList();
     if (!found.isEmpty()) {
       notes.accept(
           "'%s'%s keeps its text, which Spring would read from YAML as a different number: quote it, or write it in plain decimal"

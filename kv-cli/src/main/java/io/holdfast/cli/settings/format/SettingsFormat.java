@@ -3,7 +3,7 @@ package io.holdfast.cli.settings.format;
 import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
 import java.util.Locale;
-import java.util.SortedMap;
+import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -17,13 +17,9 @@ public enum SettingsFormat {
     }
 
     @Override
-    public String write(SortedMap<String, String> settings) {
+    public String write(Map<String, String> settings) {
       // Spring reads properties as Latin-1, so only ASCII is safe.
-      var text = new StringBuilder();
-      PropertiesText.write(settings)
-          .chars()
-          .forEach(c -> text.append(c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
-      return text.toString();
+      return PropertiesText.ascii(settings);
     }
   },
 
@@ -35,7 +31,7 @@ public enum SettingsFormat {
     }
 
     @Override
-    public String write(SortedMap<String, String> settings) {
+    public String write(Map<String, String> settings) {
       return TreeWriter.yaml(settings);
     }
   },
@@ -48,7 +44,7 @@ public enum SettingsFormat {
     }
 
     @Override
-    public String write(SortedMap<String, String> settings) {
+    public String write(Map<String, String> settings) {
       return TreeWriter.json(settings);
     }
   },
@@ -60,7 +56,7 @@ public enum SettingsFormat {
     }
 
     @Override
-    public String write(SortedMap<String, String> settings) {
+    public String write(Map<String, String> settings) {
       return EnvFile.write(settings);
     }
   };
@@ -69,7 +65,7 @@ public enum SettingsFormat {
   abstract void parse(String text, SettingsCollector into);
 
   /** Formats settings as newline-terminated text. */
-  public abstract String write(SortedMap<String, String> settings);
+  public abstract String write(Map<String, String> settings);
 
   /** Parses the {@code --format} option. */
   public static final class Converter implements ITypeConverter<SettingsFormat> {

@@ -4,23 +4,22 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/** Writes dotted keys as nested mappings that read back unchanged. */
+/** Writes dotted keys as nested mappings that read back unchanged and in order. */
 final class TreeWriter {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}(\\.[0-9]{1,6})?");
 
   private TreeWriter() {}
 
-  static String yaml(SortedMap<String, String> settings) {
+  static String yaml(Map<String, String> settings) {
     return YamlWriter.write(tree(settings));
   }
 
-  static String json(SortedMap<String, String> settings) {
+  static String json(Map<String, String> settings) {
     try {
       return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(tree(settings)) + "\n";
     } catch (IOException e) {
@@ -28,31 +27,35 @@ final class TreeWriter {
     }
   }
 
-  private static Map<String, Object> tree(SortedMap<String, String> settings) {
-    var root = new TreeMap<String, Object>();
-    settings.forEach((key, value) -> put(root, key, typed(value)));
+  private static Map<String, Object> tree(Map<String, String> settings) {
+    var root = new LinkedHashMap<String, Object>();
+    var last = new HashMap<String, String>();
+    settings.forEach(
+        (key, value) -> {
+          Map<String, Object> section = root;
+          int start = 0;
+          for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', start)) {
+            String name = key.substring(start, dot);
+            String parent = key.substring(0, start);
+            // A key keeps its dots if its section is also a value, or nesting would move it.
+            if (settings.containsKey(key.substring(0, dot))
+                || (section.containsKey(name) && !name.equals(last.get(parent)))) {
+              break;
+            }
+            last.put(parent, name);
+            section = nested(section, name);
+            start = dot + 1;
+          }
+          last.put(key.substring(0, start), key.substring(start));
+          section.put(key.substring(start), typed(value));
+        });
     return root;
   }
 
-  /**
-   * Adds a key to its nested mapping. If its prefix has a value too (which sorts first), the key
-   * keeps its dot.
-   */
-  private static void put(Map<String, Object> section, String key, Object value) {
-    int dot = key.indexOf('.');
-    if (dot < 0 || isValue(section.get(key.substring(0, dot)))) {
-      section.put(key, value);
-      return;
-    }
-    @SuppressWarnings("unchecked") // Only this method creates nested mappings.
-    var inner =
-        (Map<String, Object>)
-            section.computeIfAbsent(key.substring(0, dot), name -> new TreeMap<String, Object>());
-    put(inner, key.substring(dot + 1), value);
-  }
-
-  private static boolean isValue(@Nullable Object there) {
-    return there != null && !(there instanceof Map);
+  @SuppressWarnings("unchecked") // Only this method creates nested mappings.
+  private static Map<String, Object> nested(Map<String, Object> section, String name) {
+    return (Map<String, Object>)
+        section.computeIfAbsent(name, first -> new LinkedHashMap<String, Object>());
   }
 
   /** Converts to a number or boolean if that preserves the exact text. */

@@ -1,10 +1,12 @@
 package io.holdfast.cli.settings.format;
 
+import io.holdfast.config.internal.binding.SecretKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -32,6 +34,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class YamlReader {
   private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
   private static final int MAX_LENGTH = 3 << 20;
+  private static final int MAX_MERGED_KEYS = 200_000;
 
   /** The octal, binary, grouped and base-60 integers of YAML 1.1. */
   private static final Pattern RETYPED =
@@ -45,6 +48,8 @@ final class YamlReader {
 
   /** The first lines of the unquoted keys and values that contain {@link #NO_BREAK}. */
   private final SortedSet<Integer> suspects = new TreeSet<>();
+
+  private long mergedKeys;
 
   YamlReader(SettingsCollector settings) {
     this.settings = settings;
@@ -72,7 +77,9 @@ final class YamlReader {
       }
       throw settings.error(
           line(e.getProblemMark()),
-          e.getProblem() + "; check the indentation, and quote values with special characters");
+          // An unquoted password that begins with '*' is read as an alias.
+          e.getProblem().replaceFirst("(?s)(undefined alias).*", "$1")
+              + "; check the indentation, and quote values with special characters");
     } catch (ReaderException e) {
       int at = Math.max(0, text.indexOf(e.getCodePoint()));
       throw settings.error(
@@ -131,11 +138,14 @@ final class YamlReader {
   }
 
   private void flatten(String key, Node node, int line, int depth) {
+    settings.checkPath(key, line);
     Tag tag = node.getTag();
     if (tag.equals(Tag.BINARY) || (tag.getValue().startsWith("!") && !tag.equals(Tag.ENV_TAG))) {
       throw settings.error(
           line,
-          "'" + key + "' has the tag " + tag.getValue() + ": write the value itself, in quotes");
+          // An unquoted password that begins with '!' is read as a tag.
+          "'%s' has %s: write the value itself, in quotes"
+              .formatted(key, SecretKeys.isSecret(key) ? "a tag" : "the tag " + tag.getValue()));
     }
     if (node instanceof MappingNode mapping) {
       entries(key, mapping, depth)
@@ -167,11 +177,14 @@ final class YamlReader {
     }
   }
 
-  /** Resolves merge keys. A mapping's own entries win, then those of the first merged mapping. */
+  /**
+   * Resolves merge keys. A mapping's own entries win, then those of the first merged mapping. As in
+   * Spring, a key's position is that of its first occurrence.
+   */
   private Map<String, List<NodeTuple>> entries(String key, MappingNode mapping, int depth) {
     settings.visit(depth, line(mapping));
     var entries = new LinkedHashMap<String, List<NodeTuple>>();
-    var merged = new ArrayList<Node>();
+    var own = new HashSet<String>();
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode name)) {
         throw settings.error(
@@ -179,19 +192,31 @@ final class YamlReader {
       }
       if (name.isPlain() && name.getValue().equals("<<")) {
         Node value = entry.getValueNode();
-        merged.addAll(value instanceof SequenceNode list ? list.getValue() : List.of(value));
+        countMerged(1, value);
+        for (Node node : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
+          if (!(node instanceof MappingNode other)) {
+            throw settings.error(line(node), "only mappings can be merged, as in '<<: *defaults'");
+          }
+          countMerged(other.getValue().size(), value);
+          entries(key, other, depth + 1).forEach(entries::putIfAbsent);
+        }
       } else {
+        if (own.add(settings.checkPath(name.getValue(), line(name)))) {
+          entries.put(name.getValue(), new ArrayList<>());
+        }
         // A section may be repeated; the collector refuses conflicting values.
-        entries.computeIfAbsent(name.getValue(), unused -> new ArrayList<>()).add(entry);
+        Objects.requireNonNull(entries.get(name.getValue())).add(entry);
       }
-    }
-    for (Node node : merged) {
-      if (!(node instanceof MappingNode other)) {
-        throw settings.error(line(node), "only mappings can be merged, as in '<<: *defaults'");
-      }
-      entries(key, other, depth + 1).forEach(entries::putIfAbsent);
     }
     return entries;
+  }
+
+  /** A merged key costs time even if another overrides it. */
+  private void countMerged(int keys, Node merge) {
+    mergedKeys += keys;
+    if (mergedKeys > MAX_MERGED_KEYS) {
+      throw settings.tooLarge(line(merge), MAX_MERGED_KEYS + " merged keys");
+    }
   }
 
   private static String child(String key, String name) {

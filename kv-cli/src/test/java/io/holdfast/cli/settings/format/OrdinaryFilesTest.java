@@ -59,7 +59,7 @@ class OrdinaryFilesTest {
     reads(
         "a.yml",
         "x: &x {size: 1, idle: 2}\ndb:\n  size: 9\n  <<: *x\n",
-        "{db.idle=2, db.size=9, x.idle=2, x.size=1}");
+        "{x.size=1, x.idle=2, db.size=9, db.idle=2}");
     reads(
         "a.yml",
         "x: &x {a: 1}\ny: &y {a: 2, b: 3}\nz:\n  <<: [*x, *y]\n",
@@ -70,7 +70,7 @@ class OrdinaryFilesTest {
 
   @Test
   void shouldMergeRepeatedSectionsUnlessTheyConflict() {
-    reads("a.yml", "db:\n  size: 1\nx: 2\ndb:\n  idle: 3\n", "{db.idle=3, db.size=1, x=2}");
+    reads("a.yml", "db:\n  size: 1\nx: 2\ndb:\n  idle: 3\n", "{db.size=1, db.idle=3, x=2}");
     refuses("a.yml", "db:\n  size: 1\ndb:\n  size: 3\n", 4, "remove one");
     refuses("a.yml", "pools:\n- size: 1\npools:\n- idle: 3\n", 3, "remove one");
   }
@@ -82,7 +82,7 @@ class OrdinaryFilesTest {
       reads("a.yml", "user: '" + none + "'", "{user=" + none + "}");
     }
     refuses("a.json", "{\n\"user\": null}", 2, "use \"\"");
-    reads("a.yml", "user:\nsize: 2\n", "{size=2, user=}");
+    reads("a.yml", "user:\nsize: 2\n", "{user=, size=2}");
   }
 
   @Test
@@ -102,12 +102,12 @@ class OrdinaryFilesTest {
     reads(
         "a.properties",
         "zones[1]=b\nzones[0]=a\npools[0].size=3\n",
-        "{pools.0.size=3, zones=a, b}");
+        "{zones=a, b, pools.0.size=3}");
     reads(
         "a.yml",
         "pools:\n- name: x\n  zones: [a, b]\n- name: y\n",
         "{pools.0.name=x, pools.0.zones=a, b, pools.1.name=y}");
-    reads("a.yml", "rate:\n  '[us.east]': 7\n  '[404]': 1\n", "{rate.404=1, rate.us.east=7}");
+    reads("a.yml", "rate:\n  '[us.east]': 7\n  '[404]': 1\n", "{rate.us.east=7, rate.404=1}");
     reads("a.yml", "rate:\n  '[/api]': 7\n", "{rate.[/api]=7}");
     reads("a.properties", "pools[us.east].size=3\n", "{pools[us.east].size=3}");
     reads("a.properties", "zones[0]=a\nzones[2]=c\n", "{zones.0=a, zones.2=c}");

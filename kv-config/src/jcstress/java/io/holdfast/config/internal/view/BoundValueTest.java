@@ -8,9 +8,11 @@ import io.holdfast.config.internal.binding.KeyReader;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.openjdk.jcstress.annotations.Actor;
@@ -36,14 +38,20 @@ public class BoundValueTest {
           ConfigListener.NONE,
           new ListenerCall("configuration 'k'", Clock.SYSTEM),
           new Mailbox(Runnable::run),
-          Clock.SYSTEM);
+          Clock.SYSTEM,
+          new FirstAnswer(Clock.SYSTEM, Duration.ZERO),
+          () -> new UnavailableException("not loaded"));
 
   private volatile String told = "nothing";
+
+  public BoundValueTest() {
+    value.update(Snapshots.EMPTY, true).run();
+  }
 
   @Actor
   public void change() {
     var items = new TreeMap<>(Map.of("k", new StoredValue(1, Bytes.utf8("new"))));
-    value.update(Snapshots.create(1, items)).run();
+    value.update(Snapshots.create(1, items), true).run();
   }
 
   @Actor

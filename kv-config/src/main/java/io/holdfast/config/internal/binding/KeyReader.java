@@ -2,8 +2,9 @@ package io.holdfast.config.internal.binding;
 
 import io.holdfast.config.Codec;
 import io.holdfast.config.ConfigSnapshot;
-import io.holdfast.config.internal.snapshot.Snapshots;
-import io.holdfast.config.internal.snapshot.StoredValue;
+import io.holdfast.config.internal.naming.SettingNames;
+import io.holdfast.kv.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,20 @@ public record KeyReader<T>(
     this(name, KeySpellings.of(name), codec, fallback);
   }
 
+  /** Includes the other forms in which an import stores a list. */
+  @Override
+  public List<String> sources() {
+    var sources = new ArrayList<>(spellings);
+    for (String spelling : spellings) {
+      sources.add(SettingNames.dotted(spelling));
+      SettingNames.listOfElement(spelling).ifPresent(sources::add);
+      if (fallback instanceof List) {
+        sources.add(spelling + ".0");
+      }
+    }
+    return sources.stream().distinct().toList();
+  }
+
   @Override
   public List<String> keys() {
     return List.of(name);
@@ -33,14 +48,19 @@ public record KeyReader<T>(
 
   @Override
   public @Nullable T read(ConfigSnapshot from, ValidationErrors errors) {
-    List<String> present = spellings.stream().filter(from.keys()::contains).toList();
+    List<String> present = spellings.stream().filter(each -> from.bytes(each).isPresent()).toList();
     String key = present.isEmpty() ? name : present.get(0);
     if (!key.equals(name) && present.stream().map(from::bytes).distinct().count() > 1) {
       errors.ambiguous(present);
       return null;
     }
-    StoredValue item = Snapshots.items(from).get(key);
+    Bytes item = from.bytes(key).orElse(null);
     if (item == null) {
+      if (fallback instanceof List
+          && spellings.stream().anyMatch(each -> from.keys().contains(each + ".0"))) {
+        errors.numbered(name, codec);
+        return null;
+      }
       if (fallback == null) {
         errors.missing(name, codec);
       } else if (codec.isSecret()) {
@@ -49,17 +69,17 @@ public record KeyReader<T>(
       return fallback;
     }
     if (codec.isSecret()) {
-      errors.hide(item.value().utf8());
+      errors.hide(item.utf8());
     }
     try {
       // A lookup codec such as Map::get can return null despite its signature.
-      T value = Objects.requireNonNull(codec.decode(item.value()), "the codec returned null");
+      T value = Objects.requireNonNull(codec.decode(item), "the codec returned null");
       if (codec.isSecret()) {
         errors.hide(value);
       }
       return value;
     } catch (Throwable e) { // Includes Errors: one bad setting must not block the others.
-      errors.invalidValue(key, item.value(), codec, e);
+      errors.invalidValue(key, item, codec, e);
       return null;
     }
   }

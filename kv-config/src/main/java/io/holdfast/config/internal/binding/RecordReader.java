@@ -52,7 +52,7 @@ final class RecordReader<T extends Record> implements ValueReader<T> {
   }
 
   @Override
-  public List<String> spellings() {
-    return components.stream().flatMap(component -> component.spellings().stream()).toList();
+  public List<String> sources() {
+    return components.stream().flatMap(component -> component.sources().stream()).toList();
   }
 }

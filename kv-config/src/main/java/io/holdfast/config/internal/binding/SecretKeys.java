@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  * secret.
  */
 public final class SecretKeys {
-  static final String HIDDEN = "(secret)";
+  /** What a message has in place of a secret. */
+  public static final String HIDDEN = "(secret)";
 
   /** Matches the last segment of a key. */
   private static final Pattern SECRET =
@@ -90,6 +91,18 @@ public final class SecretKeys {
             .anyMatch(SecretKeys::isSecret);
   }
 
+  /** Also replaces known secrets, including nested and overlapping occurrences. */
+  public static String mask(String message, Iterable<String> secrets) {
+    var hidden = new BitSet();
+    for (String secret : secrets) {
+      int at = secret.isBlank() ? -1 : message.indexOf(secret);
+      for (; at >= 0; at = message.indexOf(secret, at + 1)) {
+        hidden.set(at, at + secret.length());
+      }
+    }
+    return mask(replace(message, hidden));
+  }
+
   /** Replaces the secrets in a message and keeps the rest. */
   public static String mask(String message) {
     var hidden = new BitSet();
@@ -117,7 +130,7 @@ public final class SecretKeys {
   }
 
   /** Replaces each run of hidden characters. */
-  static String replace(String text, BitSet hidden) {
+  private static String replace(String text, BitSet hidden) {
     var shown = new StringBuilder();
     int end = 0;
     for (int at = hidden.nextSetBit(0); at >= 0; at = hidden.nextSetBit(end)) {

@@ -15,6 +15,8 @@ import java.util.function.Function;
 
 /** The built-in codecs. */
 public final class StandardCodecs {
+  /** The time to parse a number grows with the square of its length. */
+  private static final int MAX_LENGTH = 10_000;
 
   private static final Map<Class<?>, Codec<?>> BY_TYPE =
       Map.ofEntries(
@@ -64,6 +66,18 @@ public final class StandardCodecs {
     return (Codec<T>) known;
   }
 
+  /** Returns the codec for values of the same type as {@code value}. */
+  @SuppressWarnings("unchecked") // The codec for a value's class decodes values of that type.
+  public static <T> Codec<T> ofValue(T value) {
+    if (value instanceof List<?> list && !list.isEmpty()) {
+      return (Codec<T>) listOf(ofValue(list.get(0)));
+    }
+    // An enum constant with a body has its own subclass.
+    Class<?> type =
+        value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    return (Codec<T>) of(type);
+  }
+
   public static <T> Codec<List<T>> listOf(Codec<T> element) {
     return new DescribedCodec<>(
         "a comma-separated list, each element " + element.form(),
@@ -89,8 +103,14 @@ public final class StandardCodecs {
         false,
         bytes -> {
           String text = bytes.utf8();
+          String stripped = text.strip();
+          if (stripped.length() > MAX_LENGTH) {
+            throw new InvalidArgumentException(
+                "the value has %s characters, but the limit is %s"
+                    .formatted(stripped.length(), MAX_LENGTH));
+          }
           try {
-            return reading.apply(text.strip());
+            return reading.apply(stripped);
           } catch (RuntimeException notOfThisForm) {
             throw new InvalidFormatException(text, form);
           }

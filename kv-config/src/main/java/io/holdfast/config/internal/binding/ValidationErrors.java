@@ -2,9 +2,9 @@ package io.holdfast.config.internal.binding;
 
 import io.holdfast.config.Codec;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.logging.Printable;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -37,6 +37,10 @@ public final class ValidationErrors {
         "'" + String.join("' and '", keys) + "' are one setting with different values: delete one");
   }
 
+  void numbered(String key, Codec<?> codec) {
+    messages.add("'" + key + "' is stored as numbered keys and must be " + codec.form());
+  }
+
   void missing(String key, Codec<?> codec) {
     messages.add("'" + key + "' is missing and must be " + codec.form());
   }
@@ -52,18 +56,8 @@ public final class ValidationErrors {
 
   /** Records that a record's constructor rejected the values. */
   void invalidRecord(Class<?> type, String name, Throwable why) {
-    messages.add("'" + name + "' is not a valid " + type.getSimpleName() + masked(because(why)));
-  }
-
-  /** Masks every secret completely, including nested and overlapping occurrences. */
-  private String masked(String text) {
-    var hidden = new BitSet();
-    for (String secret : secrets) {
-      for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
-        hidden.set(at, at + secret.length());
-      }
-    }
-    return SecretKeys.mask(SecretKeys.replace(text, hidden));
+    String reason = SecretKeys.mask(because(why), secrets);
+    messages.add("'" + name + "' is not a valid " + type.getSimpleName() + reason);
   }
 
   private static String because(Throwable why) {
@@ -72,9 +66,7 @@ public final class ValidationErrors {
   }
 
   private static String shortened(String value) {
-    String shown =
-        value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH) + "…";
-    return shown.replaceAll("\\p{Cntrl}", " ");
+    return Excerpt.of(value, MAX_VALUE_LENGTH).replaceAll("\\p{Cntrl}", " ");
   }
 
   int count() {

@@ -16,8 +16,8 @@ public interface ValueReader<T> {
   /** Returns the keys that it reads. */
   List<String> keys();
 
-  /** Returns those keys in every spelling that it accepts. */
-  List<String> spellings();
+  /** Returns those keys in every spelling and form in which they may be stored. */
+  List<String> sources();
 
   /** Returns the value, or null after adding the reasons to {@code errors}. */
   @Nullable T read(ConfigSnapshot from, ValidationErrors errors);

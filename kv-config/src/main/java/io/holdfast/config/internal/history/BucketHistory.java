@@ -1,9 +1,9 @@
 package io.holdfast.config.internal.history;
 
 import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.internal.naming.SettingNames;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.snapshot.Snapshots;
-import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.CompactedException;
@@ -17,12 +17,17 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,14 +38,22 @@ import java.util.stream.Stream;
  * @param entries the entries of each key, oldest first
  */
 public record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> entries) {
+  /** Bounds the search for valid values. */
+  private static final int MAX_CANDIDATES = 100;
+
   /** Reads the history. The initial status request fails if the store is unreachable. */
   public static CompletionStage<BucketHistory> of(Bucket bucket) {
-    return bucket.statusAsync().thenCompose(there -> read(bucket));
+    return of(bucket, List.of(">"));
   }
 
-  private static CompletionStage<BucketHistory> read(Bucket bucket) {
+  /** Reads the history of the keys that match one of the filters. */
+  public static CompletionStage<BucketHistory> of(Bucket bucket, List<String> filters) {
+    return bucket.statusAsync().thenCompose(there -> read(bucket, filters));
+  }
+
+  private static CompletionStage<BucketHistory> read(Bucket bucket, List<String> filters) {
     var collected = new Collector();
-    var watch = bucket.watch(WatchOptions.all().from(Start.HISTORY), collected);
+    var watch = bucket.watch(new WatchOptions(filters, Start.HISTORY, true, true), collected);
     return collected
         .complete
         .whenComplete((revision, failure) -> watch.close())
@@ -81,6 +94,14 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
     }
   }
 
+  /** Returns the latest entry of each key that has a value. */
+  public List<Entry> live() {
+    return entries.values().stream()
+        .map(kept -> kept.get(kept.size() - 1))
+        .filter(entry -> !entry.isMarker())
+        .toList();
+  }
+
   /** Returns the latest values. */
   public ConfigSnapshot now() {
     return at(last);
@@ -98,7 +119,7 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
           "bucket '" + name() + "' has revisions up to " + last + ", got " + revision);
     }
     checkTransactionBoundary(revision);
-    var items = new TreeMap<String, StoredValue>();
+    var items = new ArrayList<Entry>();
     long oldest = status.traceFloor();
     for (var kept : entries.values()) {
       if (kept.get(0).key().equals(StagedChanges.KEY)) {
@@ -111,7 +132,7 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
       if (then == null && mayBeTruncated(kept)) {
         oldest = Math.max(oldest, kept.get(0).revision());
       } else if (then != null && !then.isMarker()) {
-        items.put(then.key(), new StoredValue(then.revision(), then.value()));
+        items.add(then);
       }
     }
     if (revision < oldest) {
@@ -125,7 +146,45 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
               + " because "
               + causeOfLoss(revision, oldest));
     }
-    return Snapshots.create(revision, items);
+    return Snapshots.of(items, revision);
+  }
+
+  /**
+   * Returns the values that may stand in for invalid ones, newest first: the stored values, which a
+   * staged change may hide, and those after each earlier transaction. The search ends before a
+   * setting that is stored now was absent, because its default would then replace a stored value.
+   */
+  public Stream<ConfigSnapshot> substitutes(Predicate<String> keys) {
+    var some = new TreeMap<>(entries);
+    some.keySet().removeIf(keys.negate().or(StagedChanges.KEY::equals));
+    var history = new BucketHistory(status, last, some);
+    ConfigSnapshot now = history.now();
+    Set<String> required = settings(now);
+    // Each revision precedes a transaction, whose entries share one timestamp.
+    Stream<ConfigSnapshot> earlier =
+        all()
+            .filter(entry -> keys.test(entry.key()) && !entry.key().equals(StagedChanges.KEY))
+            .collect(Collectors.toMap(Entry::createdEpochNanos, Entry::revision, Math::min))
+            .values()
+            .stream()
+            .sorted(Comparator.reverseOrder())
+            .limit(MAX_CANDIDATES)
+            .map(first -> history.ifAvailable(first - 1))
+            .takeWhile(then -> then.isPresent() && settings(then.get()).containsAll(required))
+            .map(Optional::orElseThrow);
+    return Stream.concat(Stream.of(now), earlier);
+  }
+
+  private static Set<String> settings(ConfigSnapshot snapshot) {
+    return snapshot.keys().stream().map(SettingNames::settingOf).collect(Collectors.toSet());
+  }
+
+  private Optional<ConfigSnapshot> ifAvailable(long revision) {
+    try {
+      return Optional.of(at(revision));
+    } catch (NotFoundException | InvalidArgumentException unavailable) {
+      return Optional.empty();
+    }
   }
 
   private String causeOfLoss(long revision, long oldest) {
@@ -165,11 +224,7 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
                 .min()
                 .orElseThrow()
             - 1;
-    try {
-      return OptionalLong.of(at(revision).revision());
-    } catch (NotFoundException | InvalidArgumentException unavailable) {
-      return OptionalLong.empty();
-    }
+    return ifAvailable(revision).isPresent() ? OptionalLong.of(revision) : OptionalLong.empty();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.rollout;
 
+import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigValue.Rejection;
 import io.holdfast.config.ConfigView;
@@ -53,7 +54,8 @@ public final class InstanceReports {
   /** Builds the report for a view and its bound values. */
   public static InstanceReport of(
       Instance instance,
-      ConfigView view,
+      ConfigView.State state,
+      ConfigSnapshot shown,
       Collection<? extends ConfigValue<?>> values,
       Map<String, Rejection> others) {
     var refusals = new TreeMap<>(others);
@@ -67,9 +69,8 @@ public final class InstanceReports {
         }
       }
     }
-    var shown = view.snapshot();
     return new InstanceReport(
-        instance, shown.revision(), view.state(), shown.staged(), refusals, accepted);
+        instance, shown.revision(), state, shown.staged(), refusals, accepted);
   }
 
   private static boolean hasValidValue(ConfigValue<?> value) {

@@ -13,6 +13,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.SettingsLayout;
+import java.util.HashMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -89,18 +90,21 @@ public final class StagedChanges {
   /** Returns {@code stored} with the change applied to the keys that {@code followed} accepts. */
   public static ConfigSnapshot apply(
       StagedChange change, ConfigSnapshot stored, Predicate<String> followed) {
-    var items = new TreeMap<>(Snapshots.items(stored));
+    var items = new HashMap<String, Optional<StoredValue>>();
     change
         .values()
         .forEach(
             (key, value) -> {
               if (followed.test(key)) {
-                value.ifPresentOrElse(
-                    text -> items.put(key, new StoredValue(change.revision(), Bytes.utf8(text))),
-                    () -> items.remove(key));
+                items.put(
+                    key, value.map(text -> new StoredValue(change.revision(), Bytes.utf8(text))));
               }
             });
-    return Snapshots.create(stored.revision(), items, change.revision());
+    return Snapshots.create(
+        stored.revision(),
+        Snapshots.items(stored).with(items),
+        Snapshots.order(stored),
+        change.revision());
   }
 
   /** Withdraws the staged change if too many instances of {@code fleet} reject it. */

@@ -3,7 +3,6 @@ package io.holdfast.config.internal.snapshot;
 import io.holdfast.config.ConfigSnapshot;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,9 @@ public abstract class SnapshotAccess {
   }
 
   protected abstract ConfigSnapshot create(
-      long revision, SortedMap<String, StoredValue> items, long staged);
+      long revision, SharedMap<StoredValue> items, StoredOrder order, long staged);
 
-  protected abstract SortedMap<String, StoredValue> items(ConfigSnapshot snapshot);
+  protected abstract StoredOrder order(ConfigSnapshot snapshot);
+
+  protected abstract SharedMap<StoredValue> items(ConfigSnapshot snapshot);
 }

@@ -1,9 +1,12 @@
 package io.holdfast.config.internal.snapshot;
 
 import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.kv.Entry;
 import java.util.Collection;
-import java.util.SortedMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Creates and transforms snapshots, including the per-key revisions that the API hides. */
@@ -12,17 +15,31 @@ public final class Snapshots {
 
   private Snapshots() {}
 
-  public static ConfigSnapshot create(long revision, SortedMap<String, StoredValue> items) {
-    return create(revision, items, 0);
+  public static ConfigSnapshot create(long revision, Map<String, StoredValue> items) {
+    return create(revision, items, StoredOrder.NONE, 0);
   }
 
   public static ConfigSnapshot create(
-      long revision, SortedMap<String, StoredValue> items, long staged) {
-    return SnapshotAccess.get().create(revision, items, staged);
+      long revision, Map<String, StoredValue> items, StoredOrder order, long staged) {
+    return SnapshotAccess.get().create(revision, SharedMap.copyOf(items), order, staged);
   }
 
-  public static SortedMap<String, StoredValue> items(ConfigSnapshot snapshot) {
+  public static SharedMap<StoredValue> items(ConfigSnapshot snapshot) {
     return SnapshotAccess.get().items(snapshot);
+  }
+
+  public static StoredOrder order(ConfigSnapshot snapshot) {
+    return SnapshotAccess.get().order(snapshot);
+  }
+
+  /** Returns the keys that have a position, in order. Some may have no value. */
+  public static List<String> positioned(ConfigSnapshot snapshot) {
+    return List.copyOf(order(snapshot).keys());
+  }
+
+  /** Returns whether two snapshots have the same entries in the same order. */
+  public static boolean isSame(ConfigSnapshot one, ConfigSnapshot other) {
+    return items(one).changedIn(items(other)).isEmpty() && order(one).isSame(order(other));
   }
 
   /** Creates a snapshot from live entries. */
@@ -31,7 +48,7 @@ public final class Snapshots {
     for (Entry entry : entries) {
       items.put(entry.key(), new StoredValue(entry.revision(), entry.value()));
     }
-    return create(revision, items);
+    return create(revision, items, StoredOrder.of(KeyOrder.of(entries)), 0);
   }
 
   /** Returns a snapshot with only the given keys. */
@@ -47,8 +64,7 @@ public final class Snapshots {
   }
 
   public static ConfigSnapshot without(ConfigSnapshot snapshot, String key) {
-    var others = new TreeMap<>(items(snapshot));
-    others.remove(key);
-    return create(snapshot.revision(), others);
+    SharedMap<StoredValue> others = items(snapshot).with(Map.of(key, Optional.empty()));
+    return create(snapshot.revision(), others, order(snapshot), 0);
   }
 }

@@ -1,10 +1,13 @@
 package io.holdfast.config.internal.sync;
 
+import io.holdfast.config.internal.snapshot.SharedMap;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
@@ -97,10 +100,13 @@ public final class BucketMirror {
      * Receives the matching live entries at one revision. The revision decreases only if the store
      * has lost history.
      */
-    void onListing(Listing<Entry> found);
+    void onListing(SharedMap<Entry> found, long revision);
 
     /** Reports a failed read, which will be retried. The last listing may be stale. */
     void failed(String why);
+
+    /** Reports that the store has no such bucket, after {@link #failed}. */
+    void onMissingBucket();
   }
 
   public BucketMirror(
@@ -276,12 +282,9 @@ public final class BucketMirror {
   private void caughtUp(long revision) {
     behind = false;
     highestRevision = Math.max(highestRevision, revision);
-    Listing<Entry> found = entries.caughtUp(revision);
+    SharedMap<Entry> found = entries.caughtUp(revision);
     if (found != null) {
-      if (cached != null && found.revision() > cached.listing().revision()) {
-        cached = CachedListing.of(found);
-      }
-      listener.onListing(found);
+      listener.onListing(found, entries.revision());
       if (awaitingCatchUp || throttled) {
         // Changes must not postpone the periodic listing, which finds what watches miss.
         long since = scheduler.clock().nanos() - listedNanos;
@@ -298,6 +301,9 @@ public final class BucketMirror {
     reading = true;
     expectProgressAfter(Duration.ZERO);
     entries.listingRequested();
+    if (cached != null && !behind && entries.revision() > cached.listing().revision()) {
+      cached = CachedListing.of(entries.listing());
+    }
     long minRevision = highestRevision;
     long began = scheduler.clock().nanos();
     int number = generation;
@@ -336,15 +342,13 @@ public final class BucketMirror {
     outdated = 0;
     backoff = newBackoff();
     listedNanos = scheduler.clock().nanos();
-    Listing<Entry> now = entries.rebuild(found);
-    if (now.revision() > found.revision()) {
-      cached = CachedListing.of(now);
-    }
-    listener.onListing(now);
-    if (now.revision() < highestRevision) {
+    SharedMap<Entry> now = entries.rebuild(found);
+    long revision = entries.revision();
+    listener.onListing(now, revision);
+    if (revision < highestRevision) {
       throttle(Duration.ofNanos(tookNanos));
     } else {
-      highestRevision = now.revision();
+      highestRevision = revision;
       behind = false;
       schedule(interval, this::read);
     }
@@ -353,6 +357,11 @@ public final class BucketMirror {
   private void failed(@Nullable Throwable why) {
     cached = null; // The store may return with different data.
     listener.failed(FailureMessages.text(why));
+    if (why != null
+        && Waiting.causeOf(why) instanceof NotFoundException missing
+        && !missing.bucket().isEmpty()) {
+      listener.onMissingBucket();
+    }
     schedule(backoff.next(), bucket == null ? this::connect : this::read);
   }
 

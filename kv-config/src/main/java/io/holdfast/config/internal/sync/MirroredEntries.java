@@ -1,11 +1,12 @@
 package io.holdfast.config.internal.sync;
 
+import io.holdfast.config.internal.snapshot.SharedMap;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Listing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * one entry at a time, so entries are buffered until it has caught up. Not thread-safe.
  */
 final class MirroredEntries {
-  private @Nullable SortedMap<String, Entry> live;
+  private @Nullable SharedMap<Entry> live;
   private long revision;
   private final List<Entry> buffered = new ArrayList<>();
 
@@ -32,16 +33,15 @@ final class MirroredEntries {
    * Rebuilds the entries from {@code listing} and later events, which drops keys that expired
    * silently. Entries of incomplete transactions stay buffered.
    */
-  Listing<Entry> rebuild(Listing<Entry> listing) {
-    var found = new TreeMap<String, Entry>();
-    listing.items().forEach(entry -> found.put(entry.key(), entry));
-    apply(sinceRequest, found, listing.revision());
+  SharedMap<Entry> rebuild(Listing<Entry> listing) {
+    SharedMap<Entry> listed = apply(listing.items(), SharedMap.empty(), -1);
+    SharedMap<Entry> found = apply(sinceRequest, listed, listing.revision());
     sinceRequest.clear();
     listingInFlight = false;
     buffered.removeIf(entry -> entry.revision() <= listing.revision());
     live = found;
     revision = Math.max(revision, listing.revision());
-    return toListing(found);
+    return found;
   }
 
   /** Discards all state, because the bucket may have been recreated. */
@@ -61,34 +61,37 @@ final class MirroredEntries {
    * Applies the buffered events and returns the entries at {@code upTo}, or null before the first
    * listing.
    */
-  @Nullable Listing<Entry> caughtUp(long upTo) {
-    SortedMap<String, Entry> entries = live;
-    if (entries == null) {
+  @Nullable SharedMap<Entry> caughtUp(long upTo) {
+    if (live == null) {
       return null;
     }
-    apply(buffered, entries, revision);
+    live = apply(buffered, live, revision);
     if (listingInFlight) {
       sinceRequest.addAll(buffered);
     }
     buffered.clear();
     revision = Math.max(revision, upTo);
-    return toListing(entries);
+    return live;
   }
 
-  private Listing<Entry> toListing(SortedMap<String, Entry> entries) {
-    return new Listing<>(List.copyOf(entries.values()), revision);
+  /** Returns the revision of the entries, or 0 before the first listing. */
+  long revision() {
+    return revision;
   }
 
-  private static void apply(List<Entry> events, SortedMap<String, Entry> into, long known) {
+  /** Copies the entries. */
+  Listing<Entry> listing() {
+    return new Listing<>(live == null ? List.of() : List.copyOf(live.values()), revision);
+  }
+
+  /** Skips the events up to {@code known}, which are already applied or superseded. */
+  private static SharedMap<Entry> apply(List<Entry> events, SharedMap<Entry> to, long known) {
+    var changes = new HashMap<String, Optional<Entry>>();
     for (Entry entry : events) {
-      if (entry.revision() <= known) {
-        continue; // Already applied or superseded.
-      }
-      if (entry.isMarker()) {
-        into.remove(entry.key());
-      } else {
-        into.put(entry.key(), entry);
+      if (entry.revision() > known) {
+        changes.put(entry.key(), entry.isMarker() ? Optional.empty() : Optional.of(entry));
       }
     }
+    return to.with(changes);
   }
 }

@@ -16,9 +16,12 @@ import io.holdfast.kv.time.Mailbox;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,20 +37,40 @@ final class BoundValue<T> implements ConfigValue<T> {
   private final ConflatingQueue<Change<T>> callbacks;
   private final List<Consumer<Change<T>>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Change<T>>> rejectionListeners = new CopyOnWriteArrayList<>();
-  private volatile State<T> state;
+  private final Set<String> keys;
+  private final FirstAnswer answer;
+  private final Supplier<UnavailableException> notLoaded;
 
+  /** The value if no key is stored. It applies only once the store has said so. */
+  private final @Nullable T unset;
+
+  private volatile State<T> state = new State<>(null, 0, false, null, null);
+
+  /** Whether the store has supplied a valid value, or its history has been searched for one. */
+  private boolean settled;
+
+  /**
+   * Creates a value that has not been loaded.
+   *
+   * @param answer holds reads back until a value or its lack is known
+   * @param notLoaded creates the failure of a read before the first load
+   */
   BoundValue(
       ValueReader<T> reader,
       ConfigListener events,
       ListenerCall calls,
       Mailbox callbacks,
-      Clock clock) {
+      Clock clock,
+      FirstAnswer answer,
+      Supplier<UnavailableException> notLoaded) {
     this.reader = reader;
+    this.keys = Set.copyOf(reader.sources());
     this.events = events;
     this.calls = calls;
     this.callbacks = new ConflatingQueue<>(callbacks, clock, Change::then);
-    T unset = reader.read(Snapshots.EMPTY, new ValidationErrors());
-    this.state = new State<>(unset, 0, true, null, null);
+    this.answer = answer;
+    this.notLoaded = notLoaded;
+    this.unset = reader.read(Snapshots.EMPTY, new ValidationErrors());
   }
 
   /**
@@ -72,13 +95,13 @@ final class BoundValue<T> implements ConfigValue<T> {
   }
 
   /** Returns the keys that this value is decoded from. */
-  List<String> keys() {
-    return reader.spellings();
+  Set<String> keys() {
+    return keys;
   }
 
   /** Restores the value that a previous run accepted, for use until the store replies. */
   void restore(ConfigSnapshot accepted) {
-    var source = Snapshots.only(accepted, reader.spellings());
+    var source = Snapshots.only(accepted, keys);
     T value =
         Snapshots.items(source).isEmpty() ? null : reader.read(source, new ValidationErrors());
     if (value != null) {
@@ -86,14 +109,62 @@ final class BoundValue<T> implements ConfigValue<T> {
     }
   }
 
+  /** Returns whether the stored value is invalid, and the history may have a later valid one. */
+  boolean needsHistory() {
+    return !settled && state.rejection != null;
+  }
+
+  /**
+   * Takes the first valid one of {@code substitutes}. The stored value stays rejected.
+   *
+   * @return a task that notifies the listeners
+   */
+  Runnable recover(Stream<ConfigSnapshot> substitutes) {
+    settled = true;
+    try {
+      var before = state;
+      for (var each = substitutes.iterator(); each.hasNext(); ) {
+        ConfigSnapshot source = each.next();
+        T value = reader.read(source, new ValidationErrors());
+        if (value != null) {
+          boolean isDefault = source.keys().isEmpty();
+          state =
+              new State<>(
+                  value, revision(source, null), isDefault, before.source, before.rejection);
+          log.info(
+              "Using revision {} of configuration '{}', its last valid one", state.revision, key());
+          return notification(listeners, before);
+        }
+      }
+      return () -> {};
+    } finally {
+      answer.release();
+    }
+  }
+
+  /** Lets waiting reads fail, because no answer is to be expected soon. */
+  void stopWaiting() {
+    answer.release();
+  }
+
   /**
    * Updates the value from a newer snapshot.
    *
+   * @param fromStore false if the snapshot is the local copy
    * @return a task that notifies the listeners; run it after all values have been updated
    */
-  Runnable update(ConfigSnapshot now) {
+  Runnable update(ConfigSnapshot now, boolean fromStore) {
+    Runnable notification = decode(now);
+    settled |= fromStore && state.rejection == null;
+    if (state.value != null) {
+      answer.release();
+    }
+    return notification;
+  }
+
+  private Runnable decode(ConfigSnapshot now) {
     var before = state;
-    var source = Snapshots.only(now, reader.spellings());
+    var source = Snapshots.only(now, keys);
     if (before.source != null && Snapshots.items(source).equals(Snapshots.items(before.source))) {
       return () -> {};
     }
@@ -109,14 +180,16 @@ final class BoundValue<T> implements ConfigValue<T> {
     if (same) {
       return () -> {};
     }
-    events.changed();
+    if (before.value != null || !value.equals(unset)) {
+      events.changed();
+    }
     // Read the listeners after publishing: one that registered and saw the old value is notified.
     return notification(listeners, before);
   }
 
   private Runnable notification(List<Consumer<Change<T>>> registered, State<T> before) {
     var recipients = List.copyOf(registered);
-    var change = new Change<T>(before.value, state);
+    var change = new Change<T>(before.value == null ? unset : before.value, state);
     return () -> recipients.forEach(listener -> callbacks.offer(listener, change));
   }
 
@@ -126,8 +199,8 @@ final class BoundValue<T> implements ConfigValue<T> {
         key(),
         rejection.revision(),
         before.value == null
-            ? "no valid value is available"
-            : before.isDefault ? "using the default" : "keeping the previous value",
+            ? "searching the history for a valid value"
+            : before.isDefault ? "keeping the default" : "keeping the previous value",
         rejection.reason());
     events.rejected();
     state = new State<>(before.value, before.revision, before.isDefault, source, rejection);
@@ -152,6 +225,9 @@ final class BoundValue<T> implements ConfigValue<T> {
 
   @Override
   public T get() {
+    if (state.value == null) {
+      answer.await();
+    }
     var now = state;
     if (now.value != null) {
       return now.value;
@@ -159,8 +235,7 @@ final class BoundValue<T> implements ConfigValue<T> {
     if (now.rejection != null) {
       throw new InvalidConfigException(now.rejection.reason());
     }
-    throw new UnavailableException(
-        "'" + key() + "' has not been loaded from the store yet: call ready() first");
+    throw notLoaded.get();
   }
 
   @Override
@@ -170,6 +245,9 @@ final class BoundValue<T> implements ConfigValue<T> {
 
   @Override
   public boolean isDefault() {
+    if (state.value == null) {
+      answer.await();
+    }
     return state.isDefault;
   }
 

@@ -31,7 +31,11 @@ final class ConfigMeters implements ConfigListener {
   @Override
   public void opened(ConfigView view) {
     meters.gauge("holdfast.config.revision", "Bucket revision that the view shows", view::revision);
-    meters.gauge("holdfast.config.keys", "Keys that have a value", () -> view.keys().size());
+    // A scrape must not wait for the first load.
+    meters.gauge(
+        "holdfast.config.keys",
+        "Keys that have a value",
+        () -> view.age().isEmpty() ? 0 : view.keys().size());
     meters.gauge(
         "holdfast.config.stale",
         "1 if the view is not up to date with the store, otherwise 0",

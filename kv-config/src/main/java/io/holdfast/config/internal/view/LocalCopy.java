@@ -2,6 +2,7 @@ package io.holdfast.config.internal.view;
 
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredOrder;
 import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.config.internal.view.ConfigPersistence.Saved;
 import io.holdfast.kv.Bytes;
@@ -11,12 +12,9 @@ import io.holdfast.kv.command.BinaryWriter;
 import io.holdfast.kv.internal.logging.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
@@ -27,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file with the last known configuration, for starting while the store is unreachable. It is
- * replaced atomically, has a checksum, and is readable only by its owner. Its modification time is
- * when the store last confirmed the contents.
+ * replaced atomically and durably, has a checksum, and is readable only by its owner. Its
+ * modification time is when the store last confirmed the contents.
  *
  * <p>Failures are only logged, because a view works without the file. Not thread-safe.
  */
 final class LocalCopy {
   /** "HFC" followed by the format version. */
-  private static final int MAGIC = 0x48464302;
+  private static final int MAGIC = 0x48464303;
+
+  /** Version 2 lacks the order of the keys. */
+  private static final int MAGIC_2 = 0x48464302;
 
   private static final Log log = Log.of(LocalCopy.class);
 
@@ -75,7 +76,7 @@ final class LocalCopy {
       if (before != null && isSame(before, now) && Files.exists(file)) {
         Files.setLastModifiedTime(file, FileTime.from(now.confirmed()));
       } else {
-        replace(encode(now), now.confirmed());
+        DurableFile.replace(file, encode(now), now.confirmed());
       }
       written = now;
       failing = false;
@@ -92,27 +93,8 @@ final class LocalCopy {
   }
 
   private static boolean isSame(Saved one, Saved other) {
-    return Snapshots.items(one.known()).equals(Snapshots.items(other.known()))
+    return Snapshots.isSame(one.known(), other.known())
         && Snapshots.items(one.accepted()).equals(Snapshots.items(other.accepted()));
-  }
-
-  private void replace(byte[] data, Instant confirmed) throws IOException {
-    Path folder = file.resolveSibling("");
-    Files.createDirectories(folder);
-    // Temporary files are created with owner-only permissions.
-    Path draft = Files.createTempFile(folder, file.getFileName() + ".", ".tmp");
-    try {
-      try (var channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-        for (var rest = ByteBuffer.wrap(data); rest.hasRemaining(); ) {
-          channel.write(rest);
-        }
-        channel.force(true);
-      }
-      Files.setLastModifiedTime(draft, FileTime.from(confirmed));
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
   }
 
   private byte[] encode(Saved now) {
@@ -122,6 +104,7 @@ final class LocalCopy {
     out.list(filters, out::string);
     write(now.known(), out);
     write(now.accepted(), out);
+    out.list(Snapshots.positioned(now.known()), out::string);
     out.fixed32(checksum(out.toArray(), out.size()));
     return out.toArray();
   }
@@ -143,7 +126,8 @@ final class LocalCopy {
       throw new DamagedException("checksum mismatch");
     }
     var in = new BinaryReader("local copy", ByteBuffer.wrap(data, 0, body));
-    if (in.fixed32() != MAGIC) {
+    int magic = in.fixed32();
+    if (magic != MAGIC && magic != MAGIC_2) {
       throw new DamagedException("unsupported format version");
     }
     String of = in.string();
@@ -156,9 +140,14 @@ final class LocalCopy {
               + with
               + "; give each view its own file");
     }
-    var kept = new Saved(snapshot(in), snapshot(in), confirmed);
+    ConfigSnapshot known = snapshot(in);
+    ConfigSnapshot accepted = snapshot(in);
+    List<String> positioned = magic == MAGIC_2 ? List.of() : in.list(in::string);
     in.end();
-    return kept;
+    return new Saved(
+        Snapshots.create(known.revision(), Snapshots.items(known), StoredOrder.of(positioned), 0),
+        accepted,
+        confirmed);
   }
 
   private static ConfigSnapshot snapshot(BinaryReader in) {

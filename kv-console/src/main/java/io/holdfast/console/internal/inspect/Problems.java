@@ -13,6 +13,7 @@ import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.schedule.internal.model.JobReport;
@@ -125,10 +126,11 @@ public final class Problems {
         if (LockLayout.canHoldLocks(bucket)) {
           List<Entry> entries = buckets.entries(name, FILTERS);
           List<JobReport> jobs = JobReport.of(name, entries, now);
-          PartitionReport.of(name, entries, now)
-              .forEach(set -> PartitionProblems.of(set).forEach(this::add));
           jobs.forEach(job -> JobProblems.of(job, now).forEach(this::add));
           new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
+          // Last, because it refuses sets that are too large.
+          PartitionReport.of(name, entries, now)
+              .forEach(set -> PartitionProblems.of(set).forEach(this::add));
         } else if (config != null) {
           ConfigProblems.of(config, buckets).forEach(this::add);
         }
@@ -202,8 +204,6 @@ public final class Problems {
   /** Prepares an application's error message for display: bounded, and without secrets. */
   public static String message(String text) {
     String masked = SecretKeys.mask(text);
-    return masked.length() <= MAX_MESSAGE_LENGTH
-        ? masked
-        : masked.substring(0, MAX_MESSAGE_LENGTH) + "…";
+    return Excerpt.of(masked, MAX_MESSAGE_LENGTH);
   }
 }

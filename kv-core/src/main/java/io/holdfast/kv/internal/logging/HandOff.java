@@ -69,6 +69,11 @@ public final class HandOff {
     WRITER.flush();
   }
 
+  /** Returns whether the calling thread is running work of Holdfast's for which others wait. */
+  public static boolean isDispatched() {
+    return isDispatched(null);
+  }
+
   static boolean isNeeded() {
     return !disabled && isDispatched(null);
   }

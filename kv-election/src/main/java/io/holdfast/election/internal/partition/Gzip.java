@@ -27,11 +27,16 @@ final class Gzip {
 
   /** Returns the lines, or none if the value is not compressed text of at most this length. */
   static List<String> read(Bytes value, int maxBytes) {
+    String text = start(value, maxBytes + 1);
+    return text.length() <= maxBytes ? text.lines().toList() : List.of();
+  }
+
+  /** Returns up to {@code length} characters, or none if the value is not compressed text. */
+  static String start(Bytes value, int length) {
     try (var in = new GZIPInputStream(new ByteArrayInputStream(value.toArray()))) {
-      String text = new String(in.readNBytes(maxBytes), US_ASCII);
-      return in.read() < 0 ? text.lines().toList() : List.of();
+      return new String(in.readNBytes(length), US_ASCII);
     } catch (IOException foreign) {
-      return List.of();
+      return "";
     }
   }
 }

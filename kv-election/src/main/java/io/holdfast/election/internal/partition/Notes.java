@@ -21,7 +21,7 @@ public record Notes(String set, String member, List<Note> all) {
 
   private static final String VERSION = "notes/1";
   private static final int MAX_DETAILED_BYTES = 64 << 10;
-  private static final int MAX_BYTES = 768 << 10;
+  static final int MAX_BYTES = 768 << 10;
 
   /** The kinds, most important first. Their names are stored. */
   public enum Kind {

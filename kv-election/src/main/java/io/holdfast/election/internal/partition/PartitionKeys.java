@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,9 @@ public record PartitionKeys(String set, String lockPrefix, String planPrefix) {
   public static PartitionKeys of(String set) {
     if (!isName(set)) {
       throw new InvalidArgumentException(
-          "partition set name '" + set + "' must be 1 to 100 letters, digits, '-', '_' or '.'");
+          "partition set name '"
+              + Excerpt.of(set)
+              + "' must be 1 to 100 letters, digits, '-', '_' or '.'");
     }
     return new PartitionKeys(set, set + '/', PLAN_PREFIX + LockKeys.encode(set) + '.');
   }
@@ -44,7 +47,7 @@ public record PartitionKeys(String set, String lockPrefix, String planPrefix) {
     if (name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw new InvalidArgumentException(
           "%s '%s' of set '%s' has an unpaired surrogate: use valid Unicode text"
-              .formatted(kind, name, set));
+              .formatted(kind, Excerpt.of(name), set));
     }
   }
 

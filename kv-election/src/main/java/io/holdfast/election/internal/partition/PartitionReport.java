@@ -71,11 +71,23 @@ public record PartitionReport(
       @Nullable Owner owner,
       @Nullable Trouble trouble) {}
 
-  /** Reports the sets among live entries that include those of {@link #FILTERS}, by name. */
+  /**
+   * Reports the sets among live entries that include those of {@link #FILTERS}, by name.
+   *
+   * @throws io.holdfast.kv.InvalidArgumentException if the shares and notes are too large in total
+   */
   public static List<PartitionReport> of(String bucket, List<Entry> entries, Instant now) {
     var sets = new TreeMap<String, Diagnosis>();
     String notesPrefix = GroupKeys.of(Notes.GROUP).prefix();
-    for (Entry entry : entries) {
+    List<Entry> compressed =
+        entries.stream()
+            .filter(
+                entry ->
+                    entry.key().startsWith(notesPrefix)
+                        || entry.key().startsWith(PartitionKeys.PLAN_PREFIX))
+            .toList();
+    ReportSize.check(compressed);
+    for (Entry entry : compressed) {
       Notes notes = entry.key().startsWith(notesPrefix) ? Notes.read(entry.value()) : null;
       if (notes != null || entry.key().startsWith(PartitionKeys.PLAN_PREFIX)) {
         String set = notes == null ? LockKeys.name(entry.key()) : notes.set();

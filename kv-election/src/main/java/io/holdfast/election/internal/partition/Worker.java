@@ -77,6 +77,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   /** The last share that was read. It stays in force while the store is unreachable. */
   private volatile Set<String> assigned = Set.of();
 
+  private volatile boolean started;
   private volatile boolean suspended;
   private volatile boolean closing;
 
@@ -86,18 +87,19 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     this.spec = spec;
     this.known = new KnownPartitions(context.keys(), spec.partitions());
     // Truncated as in the store, to compare equal with what is read from there.
-    Instant started = context.options().scheduler().clock().wallTime().truncatedTo(MILLIS);
-    this.ownList = new PartitionList(Set.of(), spec.restartDelay(), null, started, 0);
+    Instant now = context.options().scheduler().clock().wallTime().truncatedTo(MILLIS);
+    this.ownList = new PartitionList(Set.of(), spec.restartDelay(), null, now, 0);
     Function<Set<String>, Bytes> format = names -> ownList.with(names, null).write();
     this.membership =
         new Membership<>(context, context.group(), spec.id(), "join the workers", format);
     this.planWatch = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
   }
 
-  /** Starts the worker. Call once. */
+  /** Starts the worker, which until then only collects its partitions. Call once. */
   public void start() {
     client.register(this);
     context.supervisor().start(this);
+    started = true;
     changed();
   }
 
@@ -118,7 +120,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
     if (closed.isDone()) {
       return;
     }
-    if (!closing) {
+    if (started && !closing) {
       try {
         participate();
       } catch (UnavailableException clientClosed) {

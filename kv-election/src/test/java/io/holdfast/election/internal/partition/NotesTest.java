@@ -2,11 +2,16 @@ package io.holdfast.election.internal.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.election.internal.partition.Notes.Kind;
 import io.holdfast.election.internal.partition.Notes.Note;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.store.InMemoryStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,6 +79,31 @@ class NotesTest {
       var notes = Notes.read(Gzip.write("notes/1 s m\n" + kind + " p why\n"));
 
       assertEquals(List.of(new Notes.Note(Notes.Kind.valueOf(kind), "p", "why")), notes.all());
+    }
+  }
+
+  @Test
+  void shouldLimitTheTotalOfTheSharesAndNotesInAReport() throws InterruptedException {
+    Bytes manyLines = Gzip.write("notes/1 s m\n" + "KEPT p \n".repeat(49_999));
+    Bytes longLines = Gzip.write("partitions/1 0 0\n" + "p".repeat(500_000));
+    String notes = PartitionReport.NOTES.replace("*", "m");
+
+    assertEquals(List.of(), report(notes, manyLines, 4));
+    assertThrows(InvalidArgumentException.class, () -> report(notes, manyLines, 5));
+    String error =
+        assertThrows(InvalidArgumentException.class, () -> report("plan.s.m", longLines, 34))
+            .getMessage();
+    assertTrue(error.contains("200000 lines or 16 MiB"), error);
+  }
+
+  private static List<PartitionReport> report(String prefix, Bytes value, int count)
+      throws InterruptedException {
+    try (var store = InMemoryStore.open()) {
+      Bucket bucket = store.createBucket(BucketConfig.of("b"));
+      for (int i = 0; i < count; i++) {
+        bucket.put(prefix + i, value);
+      }
+      return PartitionReport.of("b", bucket.entries().items(), Instant.EPOCH);
     }
   }
 }

@@ -40,7 +40,7 @@ public final class FenceFailures {
     return "cannot fence '"
         + resource
         + "': another open transaction has locked its row in holdfast_fence, probably that of a"
-        + " paused former holder. Retry later, and have the database end idle transactions"
+        + " paused former holder, or one that this transaction has suspended. Retry later, and have the database end idle transactions"
         + " (idle_in_transaction_session_timeout in PostgreSQL, idle_transaction_timeout in MariaDB)";
   }
 
@@ -52,7 +52,7 @@ public final class FenceFailures {
     return "cannot fence '"
         + resource
         + "': this transaction's database has no table holdfast_fence. Create it in every"
-        + " tenant's database, and select the tenant before fence()";
+        + " tenant's database, and select the tenant before the first statement";
   }
 
   public static String outdated(String resource) {

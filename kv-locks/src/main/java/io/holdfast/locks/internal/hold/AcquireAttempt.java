@@ -8,14 +8,14 @@ public interface AcquireAttempt {
   /** Sends the first request. */
   void start();
 
-  /** Cancels the attempt, and releases a concurrent grant in the background. */
-  void cancel();
+  /** Cancels the attempt, and cleans up in the background. */
+  default void cancel() {
+    cancel(() -> {});
+  }
 
   /**
-   * Cancels the attempt, and runs {@code sealed} when none of its requests can succeed any more.
+   * Cancels the attempt. Runs {@code sealed} when none of its requests can succeed any more, and a
+   * concurrent grant is released.
    */
-  default void cancel(Runnable sealed) {
-    cancel();
-    sealed.run();
-  }
+  void cancel(Runnable sealed);
 }

@@ -87,17 +87,22 @@ final class AcquireLoop implements AttemptListener {
 
   /**
    * Ends the loop. {@code missed} runs later if this was a {@linkplain AttemptListener#missed
-   * miss}.
+   * miss}, and {@code removed} when nothing of the loop is left in the store.
    */
-  void cancel(Runnable missed) {
+  void cancel(Runnable missed, Runnable removed) {
     phase = Phase.OVER;
     onMiss = missed;
     pause.cancel();
+    // Until it is sealed, the attempt costs the store as much as a live one.
+    Runnable sealed =
+        () -> {
+          leaveWindow();
+          removed.run();
+        };
     if (attempt == null) {
-      leaveWindow();
+      sealed.run();
     } else {
-      // Until it is sealed, the attempt costs the store as much as a live one.
-      attempt.cancel(this::leaveWindow);
+      attempt.cancel(sealed);
     }
   }
 

@@ -2,12 +2,14 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.metrics.LockListener;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,22 +68,34 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
       return HoldTimes.ANY;
     }
 
+    /** Returns the holds that the request has received before its last grant. */
+    default List<HeldLock> taken() {
+      return List.of();
+    }
+
     /** Creates an attempt without starting it. */
     AcquireAttempt attempt(Session session, AttemptListener ending);
   }
+
+  /** How long a call that has timed out waits for the removal of its ticket. */
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofMillis(100);
 
   private final HoldRegistry registry;
   private final Admission admission;
   private final Request acquireRequest;
   private final ResultMapper<T> mapper;
   private final long timeoutNanos;
+  private final Thread callingThread = Thread.currentThread();
   private LockListener.Span wait = LockListener.Span.NONE;
-  private Admission.Place place = () -> {};
+  private Admission.Place place = Admission.Place.NONE;
 
   /** Whether the store has shown that others hold the lock or wait ahead of this caller. */
   private boolean contended;
 
   private @Nullable Throwable lastError;
+
+  /** Null until the call has timed out. */
+  private Scheduler.@Nullable Cancellation removalTimer;
 
   public Acquisition(
       HoldRegistry registry, Request acquireRequest, ResultMapper<T> mapper, Duration timeout) {
@@ -129,6 +143,8 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   public void granted(Granted granted, FencingToken token, long revision) {
     end(LockListener.Outcome.GRANTED);
     var held = HeldLock.begin(registry, granted, acquireRequest, token, revision);
+    held.work.acquiredBy(callingThread);
+    acquireRequest.taken().forEach(part -> part.work.acquiredBy(callingThread));
     deliver(() -> mapper.granted(held), held::releaseUnclaimed);
   }
 
@@ -178,23 +194,36 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   }
 
   private void expire() {
-    if (!over()) {
-      var error =
-          contended
-              ? session.timeoutCause(lastError)
-              : session.unansweredCause(lastError, elapsed());
-      end(LockListener.Outcome.TIMED_OUT);
-      deliver(() -> mapper.notGranted(error), () -> {});
+    if (over() || removalTimer != null) {
+      return;
+    }
+    var error =
+        contended ? session.timeoutCause(lastError) : session.unansweredCause(lastError, elapsed());
+    Runnable report =
+        () -> {
+          if (end(LockListener.Outcome.TIMED_OUT)) {
+            deliver(() -> mapper.notGranted(error), () -> {});
+          }
+        };
+    if (error == null) {
+      // The next release would hand the lock to the ticket, and a try would find it busy.
+      removalTimer = session.after(REMOVAL_TIMEOUT, report);
+      place.leave(report);
+    } else {
+      report.run();
     }
   }
 
   @Override
   protected void ended(LockListener.Outcome outcome) {
+    if (removalTimer != null) {
+      removalTimer.cancel();
+    }
     wait.end();
     session.events.acquired(outcome, elapsed());
     if (outcome == LockListener.Outcome.CANCELLED && !contended) {
       admission.backlog.cancelled(timeoutNanos, session.clock.nanos() - startNanos);
     }
-    place.leave();
+    place.leave(() -> {});
   }
 }

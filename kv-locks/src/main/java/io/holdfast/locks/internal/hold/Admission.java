@@ -8,8 +8,14 @@ import java.util.Map;
 public final class Admission {
   /** The place of a caller in its queue. */
   public interface Place {
-    /** Ends the caller's wait, unless it has ended. */
-    void leave();
+    /** A place that no caller has. */
+    Place NONE = Runnable::run;
+
+    /**
+     * Ends the caller's wait, unless it has ended. Runs {@code removed} once the store has no
+     * ticket for the caller.
+     */
+    void leave(Runnable removed);
   }
 
   final Session session;

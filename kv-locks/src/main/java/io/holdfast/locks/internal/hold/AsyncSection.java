@@ -52,6 +52,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
                 Acquirer.releaseUnclaimed(held);
               } else if (!HoldWork.of(held).tryBegin()) {
                 result.completeExceptionally(HoldWork.of(held).notStarted());
+                Acquirer.releaseUnclaimed(held);
               } else {
                 enter(held);
               }

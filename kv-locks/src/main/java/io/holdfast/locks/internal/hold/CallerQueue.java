@@ -137,8 +137,9 @@ final class CallerQueue {
     }
 
     @Override
-    public void leave() {
+    public void leave(Runnable removed) {
       if (!callers.contains(this)) {
+        removed.run();
         return;
       }
       boolean wasOldest = oldest() == this;
@@ -149,10 +150,10 @@ final class CallerQueue {
       remove(this);
       if (shared == null) {
         // The loop runs the callback only if the lock was free or changed hands meanwhile.
-        ownLoop.cancel(wasOldest ? CallerQueue.this::onMiss : () -> {});
+        ownLoop.cancel(wasOldest ? CallerQueue.this::onMiss : () -> {}, removed);
       } else {
         lastGiveUpNanos = wasOldest ? nanos() : lastGiveUpNanos;
-        shared.trim();
+        shared.trim(removed);
       }
     }
 
@@ -180,7 +181,7 @@ final class CallerQueue {
     public void sending() {
       unsent.remove(this);
       if (caller.hasLeft()) {
-        leave();
+        leave(() -> {});
       }
     }
 
@@ -227,9 +228,11 @@ final class CallerQueue {
     }
 
     /** Cancels the newest loop, so that the head of the store's queue stays in place. */
-    void trim() {
+    void trim(Runnable removed) {
       if (loops.size() > wanted()) {
-        loops.removeLast().cancel(() -> {});
+        loops.removeLast().cancel(() -> {}, removed);
+      } else {
+        removed.run();
       }
     }
 

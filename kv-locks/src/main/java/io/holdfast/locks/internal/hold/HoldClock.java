@@ -12,47 +12,49 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HoldClock {
   private final Clock clock;
-  private final Duration shortest;
-  private final long began;
-  private volatile @Nullable Maximum maximum;
+  private volatile @Nullable Limit minimum;
+  private volatile @Nullable Limit maximum;
 
-  private record Maximum(Duration longest, long began) {}
+  private record Limit(Duration time, long began) {}
 
   public HoldClock(Clock clock, HoldTimes times) {
     this.clock = clock;
-    this.shortest = times.shortest();
-    this.began = times.equals(HoldTimes.ANY) ? 0 : clock.nanos();
-    this.maximum = maximum(times, began);
+    restart(times);
   }
 
-  private static @Nullable Maximum maximum(HoldTimes times, long began) {
-    Duration longest = times.longest();
-    return longest == null ? null : new Maximum(longest, began);
+  private @Nullable Limit fromNow(@Nullable Duration time) {
+    return time == null || time.isZero() ? null : new Limit(time, clock.nanos());
+  }
+
+  /** Replaces both times, counted from now. */
+  void restart(HoldTimes times) {
+    minimum = fromNow(times.shortest());
+    restartMaximum(times);
   }
 
   /** Replaces the maximum time with that of {@code times}, counted from now. */
   void restartMaximum(HoldTimes times) {
-    maximum = maximum(times, clock.nanos());
+    maximum = fromNow(times.longest());
   }
 
   /** Returns the loss reason once the maximum time has passed, or null. */
   @Nullable LossReason ended() {
-    Maximum max = maximum;
-    return max != null && until(max.longest, max.began).isZero()
-        ? new LossReason.TimeUp(max.longest)
+    Limit max = maximum;
+    return max != null && until(max.time, max.began).isZero()
+        ? new LossReason.TimeUp(max.time)
         : null;
   }
 
   /** Returns the rest of the maximum hold time, or null if there is no maximum. */
   @Nullable Duration left() {
-    Maximum max = maximum;
-    return max == null ? null : until(max.longest, max.began);
+    Limit max = maximum;
+    return max == null ? null : until(max.time, max.began);
   }
 
   /** Returns the maximum hold time, or null if there is none. */
   @Nullable Duration longest() {
-    Maximum max = maximum;
-    return max == null ? null : max.longest;
+    Limit max = maximum;
+    return max == null ? null : max.time;
   }
 
   /** Limits {@code time} to the rest of the maximum hold time. */
@@ -63,7 +65,8 @@ public final class HoldClock {
 
   /** Returns the rest of the minimum hold time, or zero. */
   Duration remainingMinimum() {
-    return shortest.isZero() ? Duration.ZERO : until(shortest, began);
+    Limit min = minimum;
+    return min == null ? Duration.ZERO : until(min.time, min.began);
   }
 
   private Duration until(Duration end, long since) {

@@ -58,12 +58,15 @@ public final class HoldRegistry {
   /**
    * Ends the client's leases and with them all holds. A lease with {@linkplain HoldWork running
    * work} stays in the store, so its other keys are removed one by one.
+   *
+   * @param closing the thread that has closed or drained the client
    */
-  public CompletableFuture<Void> closeLeases() {
+  public CompletableFuture<Void> closeLeases(Thread closing) {
     var ending = new ArrayList<CompletableFuture<?>>();
     // First, so that no more work begins. This ends the leases only locally. A later mailbox task
     // deletes the leases, except those that are kept below.
     ending.add(session.close());
+    holds.forEach(held -> held.work.assumeTaskUnlessAcquiredBy(closing));
     var working = new LinkedHashSet<>(holds);
     working.removeIf(held -> !held.work.isRunning());
     kept.keep(working);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that work runs under a hold, so that closing the client does not hand the lock over
- * (guarantee G48). The work ends when the hold is released.
+ * (guarantee G48). A plain handle counts as work unless the closing thread has acquired it. The
+ * work ends when the hold is released.
  *
  * <p>Thread-safe. A closing client ends the hold and then calls {@link #isRunning}. That shares a
  * monitor with {@link #tryBegin}, so work is either seen or does not start.
@@ -47,6 +48,18 @@ public final class HoldWork {
     return hold instanceof HeldLock own ? own.work : new HoldWork(hold);
   }
 
+  /** Records the thread that has requested the hold. Called before it receives the handle. */
+  void acquiredBy(Thread caller) {
+    thread = caller;
+  }
+
+  /** Counts the handle as a task if a thread other than {@code closing} has acquired it. */
+  synchronized void assumeTaskUnlessAcquiredBy(Thread closing) {
+    if (kind == Kind.NONE && thread != null && thread != closing) {
+      kind = Kind.TASK;
+    }
+  }
+
   /** Begins a task on this thread. Returns false if the client has closed since the grant. */
   public synchronized boolean tryBegin() {
     if (hold instanceof HeldLock
@@ -74,6 +87,7 @@ public final class HoldWork {
   /** Begins the work of a leader, job or partition, for which the lock client does not wait. */
   public void beginSupervised() {
     kind = Kind.SUPERVISED;
+    thread = null;
   }
 
   /** Records that the task has left its thread, and continues as a stage. */

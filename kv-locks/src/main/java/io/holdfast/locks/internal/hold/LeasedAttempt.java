@@ -47,11 +47,6 @@ public final class LeasedAttempt implements AcquireAttempt {
   }
 
   @Override
-  public void cancel() {
-    cancel(() -> {});
-  }
-
-  @Override
   public void cancel(Runnable sealed) {
     over = true;
     if (begun == null) {

@@ -37,7 +37,7 @@ public final class ReadWriteHolds {
       if (!held.getKey().startsWith(own)) {
         return null;
       }
-      if (!held.getValue().isOver()) {
+      if (!held.getValue().isOver() && !held.getValue().deferred().isPending()) {
         return held.getValue();
       }
     }

@@ -139,6 +139,19 @@ public final class WaitGraph {
     return new Chain(List.copyOf(links), lock != null && deadlocked.contains(lock) ? lock : null);
   }
 
+  /** Returns the locks whose holders can decide the {@link #chain} of {@code first}. */
+  Set<LockState> reachable(LockState first) {
+    Set<LockState> seen = identitySet();
+    var open = new ArrayDeque<>(List.of(first));
+    while (!open.isEmpty()) {
+      LockState lock = open.remove();
+      if (seen.add(lock)) {
+        edges.getOrDefault(lock, List.of()).forEach(edge -> open.add(edge.awaited()));
+      }
+    }
+    return seen;
+  }
+
   /** Returns the holder whose wait {@link #chain} follows, or else the oldest. */
   Optional<LockEntry> blockingHolder(LockState lock) {
     return Optional.ofNullable(next(lock))

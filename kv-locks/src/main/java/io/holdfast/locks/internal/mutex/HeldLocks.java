@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.mutex;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MultiHold;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Combines several holds so that they end together. Thread-safe. */
@@ -28,6 +30,13 @@ final class HeldLocks implements MultiHold {
   private final Map<String, FencingToken> tokens;
   private final String names;
   private final StateCallbacks callbacks;
+
+  /**
+   * Set by the holder's release. From then on, a transaction or a later call may have the holds.
+   */
+  private final AtomicBoolean releasing = new AtomicBoolean();
+
+  private final CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
 
   private HeldLocks(Session session, List<HeldLock> holds) {
     this.session = session;
@@ -47,6 +56,10 @@ final class HeldLocks implements MultiHold {
     return all;
   }
 
+  List<HeldLock> holds() {
+    return holds;
+  }
+
   private void follow(HeldLock hold, HoldState state) {
     if (state instanceof HoldState.Lost) {
       callbacks.publish(state);
@@ -58,13 +71,15 @@ final class HeldLocks implements MultiHold {
   }
 
   private void releaseOthers() {
-    if (!holds.stream().allMatch(HeldLock::isOver)) {
+    if (!releasing.get() && !holds.stream().allMatch(HeldLock::isOver)) {
       holds.forEach(HeldLock::releaseUnclaimed);
     }
   }
 
+  /** One that fails must not keep the others from being released. */
   private List<CompletableFuture<ReleaseOutcome>> releaseAll() {
-    return holds.stream().map(HeldLock::releaseAsync).toList();
+    var start = CompletableFuture.allOf();
+    return holds.stream().map(hold -> start.thenCompose(now -> hold.releaseAsync())).toList();
   }
 
   @Override
@@ -84,7 +99,7 @@ final class HeldLocks implements MultiHold {
 
   @Override
   public boolean held() {
-    return holds.stream().allMatch(HeldLock::held);
+    return !releasing.get() && holds.stream().allMatch(HeldLock::held);
   }
 
   @Override
@@ -109,10 +124,15 @@ final class HeldLocks implements MultiHold {
 
   @Override
   public CompletableFuture<ReleaseOutcome> releaseAsync() {
-    callbacks.publish(ending());
-    var released = releaseAll();
-    return CompletableFuture.allOf(released.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> outcome(released.stream().map(CompletableFuture::join).toList()));
+    if (releasing.compareAndSet(false, true)) {
+      callbacks.publish(ending());
+      var each = releaseAll();
+      Futures.forward(
+          CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
+              .thenApply(done -> outcome(each.stream().map(CompletableFuture::join).toList())),
+          released);
+    }
+    return session.context.around(released.copy());
   }
 
   /** Returns the final state, including a loss that listeners have not seen yet. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, with at most two reads, whether the holder's lease is about to expire. A live holder
- * renews every third of the TTL. Confined to the session's mailbox.
+ * renews at least every third of the TTL. Confined to the session's mailbox.
  *
  * <p>The check compares store timestamps, which can jump. It affects only how soon the waiter opens
  * its watch.
@@ -61,7 +61,7 @@ final class HolderLeaseProbe {
     if (lease.isEmpty()) {
       return true;
     }
-    long age = mine.createdEpochNanos() - lease.get().createdEpochNanos();
+    long age = mine.createdEpochNanos() - lease.get().renewedEpochNanos();
     // Doubled because the watch takes time to open.
     return lease.get().ttl().nanos() - age < 2 * wait.toNanos();
   }

@@ -36,7 +36,7 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   private final List<MutexAttempt> pending = new ArrayList<>();
 
   /** The wait for the next mutex, among the client's other callers of that mutex. */
-  private Admission.Place next = () -> {};
+  private Admission.Place next = Admission.Place.NONE;
 
   MultiAttempt(
       HoldRegistry registry, SessionLease lease, MultiRequest request, AttemptListener listener) {
@@ -124,18 +124,11 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   }
 
   @Override
-  public void cancel() {
-    cancel(() -> {});
-  }
-
-  @Override
   public void cancel(Runnable sealed) {
     requests.end();
-    next.leave();
+    // Without pending attempts, the multi-lock waits for its next mutex.
     var unsealed = new ArrayList<>(pending);
-    if (pending.isEmpty()) {
-      sealed.run();
-    }
+    next.leave(pending.isEmpty() ? sealed : () -> {});
     for (var each : pending) {
       each.cancel(
           () -> {

@@ -74,7 +74,8 @@ final class MultiRequest implements Acquisition.Request {
     return requester;
   }
 
-  List<HeldLock> taken() {
+  @Override
+  public List<HeldLock> taken() {
     return taken;
   }
 

@@ -4,6 +4,8 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.ExclusiveRequest;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -20,10 +22,22 @@ import java.util.List;
  */
 record MutexRequest(
     LockKeys keys, Bytes value, boolean queueing, HoldTimes times, RequesterId requester)
-    implements Acquisition.Request {
+    implements ExclusiveRequest {
   @Override
   public String name() {
     return keys.name();
+  }
+
+  @Override
+  public String exclusiveKey() {
+    return keys.lock();
+  }
+
+  @Override
+  public void applyTo(HeldLock retaken) {
+    if (!value.equals(Bytes.EMPTY)) {
+      var unused = retaken.updateValueAsync(value);
+    }
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A multi-lock that acquires its mutexes in key order. */
@@ -38,51 +39,53 @@ public final class OrderedMultiLock implements MultiLock {
     return locks.stream().map(LockKeys::name).toList();
   }
 
-  private MultiRequest request(RequesterId requester, Duration timeout) {
-    return new MultiRequest(registry, locks, Acquirer.queues(timeout), requester);
-  }
-
-  /** Creates the request of a blocking call, after checking for self-deadlock. */
-  private MultiRequest blocking(Duration timeout) {
+  /** Makes a blocking call, after checking for self-deadlock. */
+  private <T> T blocking(Duration timeout, Function<MultiHold, T> wrap, MultiCall.Start<T> start)
+      throws InterruptedException {
     if (Acquirer.queues(timeout)) {
       locks.forEach(keys -> registry.threadHolds().checkMayWait(keys.name()));
     }
-    return request(RequesterId.thisThread(), timeout);
+    return new MultiCall<>(registry, locks, RequesterId.thisThread(), timeout, wrap, start).await();
+  }
+
+  private <T> CompletableFuture<T> async(
+      Duration timeout, Function<MultiHold, T> wrap, MultiCall.Start<T> start) {
+    return new MultiCall<>(registry, locks, RequesterId.UNKNOWN, timeout, wrap, start).future();
   }
 
   @Override
   public MultiHold acquire(Duration timeout) throws InterruptedException {
-    var request = blocking(timeout);
-    return request.acquirer().acquire(request, timeout);
+    return blocking(timeout, held -> held, (acquirer, request) -> acquirer.begin(request, timeout));
   }
 
   @Override
   public Optional<MultiHold> tryAcquire() throws InterruptedException {
-    var request = blocking(Duration.ZERO);
-    return request.acquirer().tryAcquire(request);
+    return blocking(
+        Duration.ZERO,
+        Optional::of,
+        (acquirer, request) -> acquirer.beginTry(request, acquirer.longestTry()));
   }
 
   @Override
   public Optional<MultiHold> tryAcquire(Duration timeout) throws InterruptedException {
-    var request = blocking(timeout);
-    return request.acquirer().tryAcquire(request, timeout);
+    return blocking(
+        timeout, Optional::of, (acquirer, request) -> acquirer.beginTry(request, timeout));
   }
 
   @Override
   public CompletableFuture<MultiHold> acquireAsync(Duration timeout) {
-    var request = request(RequesterId.UNKNOWN, timeout);
-    return request.acquirer().acquireAsync(request, timeout);
+    return async(
+        timeout, held -> held, (acquirer, request) -> acquirer.acquireAsync(request, timeout));
   }
 
   @Override
   public CompletableFuture<Optional<MultiHold>> tryAcquireAsync() {
-    var request = request(RequesterId.UNKNOWN, Duration.ZERO);
-    return request.acquirer().tryAcquireAsync(request);
+    return async(Duration.ZERO, Optional::of, Acquirer::tryAcquireAsync);
   }
 
   @Override
   public CompletableFuture<Optional<MultiHold>> tryAcquireAsync(Duration timeout) {
-    var request = request(RequesterId.UNKNOWN, timeout);
-    return request.acquirer().tryAcquireAsync(request, timeout);
+    return async(
+        timeout, Optional::of, (acquirer, request) -> acquirer.tryAcquireAsync(request, timeout));
   }
 }

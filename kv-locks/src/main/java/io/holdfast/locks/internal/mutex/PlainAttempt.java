@@ -23,7 +23,10 @@ import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.PlainQueue;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -421,11 +424,12 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
   }
 
   @Override
-  public void cancel() {
+  public void cancel(Runnable sealed) {
     end();
-    if (lock != null) {
-      var unused = lock.close();
-    }
+    var removals = Stream.of(ticket, lock).filter(Objects::nonNull).map(SessionLease::close);
+    var unused =
+        CompletableFuture.allOf(removals.toArray(CompletableFuture<?>[]::new))
+            .thenRunAsync(sealed, session::run);
   }
 
   private void end() {

@@ -24,35 +24,15 @@ import java.util.concurrent.CompletionStage;
  * @param owner the display name of the client
  * @param ttl the lifetime of the key after each renewal
  * @param purpose tells a restore what the lease could have protected
- * @param application the client's application, or an empty string
  */
-public record LeaseRecord(
-    String key, String owner, Duration ttl, Purpose purpose, String application)
+public record LeaseRecord(String key, String owner, Duration ttl, Purpose purpose)
     implements LeasedKey {
   static final String RENEWAL = LockLayout.RENEWAL;
   static final String OWNER = LockLayout.OWNER;
-  private static final String APPLICATION = "Lock-Application";
-
-  public LeaseRecord(String key, String owner, Duration ttl, Purpose purpose) {
-    this(key, owner, ttl, purpose, "");
-  }
 
   /** Creates the lease of a lock client. */
   public static LeaseRecord ofSession(String key, LocksOptions options) {
-    return new LeaseRecord(
-        key, options.owner(), options.leaseTtl(), Purpose.LOCK, options.application());
-  }
-
-  /** Adds the header that names an application, unless the name is empty. */
-  public static Headers withApplication(Headers headers, String application) {
-    return application.isEmpty()
-        ? headers
-        : headers.plus(APPLICATION, LockKeys.encode(application));
-  }
-
-  /** Returns the application that wrote an entry, or an empty string. */
-  public static String applicationOf(Entry entry) {
-    return entry.headers().first(APPLICATION).map(LockKeys::decode).orElse("");
+    return new LeaseRecord(key, options.owner(), options.leaseTtl(), Purpose.LOCK);
   }
 
   @Override
@@ -63,9 +43,7 @@ public record LeaseRecord(
   @Override
   public WriteOptions options(long number, long created) {
     var headers = LockRecord.ownerHeaders(owner).plus(RENEWAL, Long.toString(number));
-    return WriteOptions.DEFAULT
-        .ttl(ttl)
-        .headers(withApplication(purpose.addTo(headers), application));
+    return WriteOptions.DEFAULT.ttl(ttl).headers(purpose.addTo(headers));
   }
 
   /** Returns the sequence number of the renewal that wrote {@code entry}. */

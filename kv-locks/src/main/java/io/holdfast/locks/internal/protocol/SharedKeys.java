@@ -5,6 +5,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a read-write lock or semaphore; see {@code docs/contributing/lock-protocol.md}.
@@ -35,6 +36,12 @@ public record SharedKeys(String kind, String name, String root, boolean passes) 
 
   public static boolean isOfReadWriteLock(String key) {
     return key.startsWith(READ_WRITE);
+  }
+
+  /** Returns the {@link #writers} prefix of a write hold's key, or null for any other key. */
+  public static @Nullable String writersOf(String key) {
+    String prefix = key.substring(0, key.lastIndexOf('.') + 1);
+    return isOfReadWriteLock(key) && prefix.endsWith(".held.writer.") ? prefix : null;
   }
 
   /** Returns the prefix of all holders. */

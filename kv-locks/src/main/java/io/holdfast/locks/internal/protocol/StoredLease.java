@@ -38,7 +38,7 @@ public record StoredLease(
                     LeaseRecord.ownerOf(entry),
                     LockRecord.label(entry),
                     Duration.ofNanos(entry.ttl().nanos()),
-                    entry.created(),
+                    Instant.EPOCH.plusNanos(entry.renewedEpochNanos()),
                     attached.getOrDefault(entry.key(), List.of()).stream().sorted().toList()))
         .sorted(Comparator.comparing(StoredLease::owner).thenComparing(StoredLease::key))
         .toList();

@@ -7,6 +7,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.locks.internal.fence.FenceFailures;
 import io.holdfast.locks.internal.fence.TransactionReplay;
 import io.holdfast.locks.internal.hold.HeldLock;
 import java.sql.Connection;
@@ -107,6 +108,39 @@ public record FenceRows(String name, String bucket, boolean isDefault) {
       }
     }
     table.admit(own(), token);
+  }
+
+  /** Returns the key of the row that has the token after {@link #admit}, as a rule. */
+  public String tokenRow() {
+    return isDefault ? name : own();
+  }
+
+  /**
+   * Locks the row of an earlier {@link #admit} again, and admits the token if the row lacks it.
+   *
+   * @param table the name of the fence table, with the qualifier that it needs now
+   */
+  public void lockAgain(Connection connection, String table, FencingToken token, Duration wait)
+      throws SQLException {
+    String product = connection.getMetaData().getDatabaseProductName();
+    String query =
+        "SELECT fence FROM %s WHERE %s = ? FOR UPDATE"
+            .formatted(table, product.equals("Oracle") ? "\"RESOURCE\"" : "resource");
+    try (var statement = connection.prepareStatement(query)) {
+      // H2 would apply a statement's timeout to the whole session.
+      if (!product.equals("H2")) {
+        statement.setQueryTimeout(Math.toIntExact(wait.toSeconds()));
+      }
+      statement.setString(1, tokenRow());
+      try (var row = statement.executeQuery()) {
+        if (row.next() && token.toString().equals(row.getString(1).strip())) {
+          return;
+        }
+      }
+    } catch (SQLException e) {
+      throw FenceFailures.explain(e, name, product.equals("MySQL") || product.equals("MariaDB"));
+    }
+    admit(connection, token, wait, false);
   }
 
   private boolean isOfOtherBucket(Connection connection, FencingToken token) throws SQLException {

@@ -96,7 +96,7 @@ final class LeaseRemoval {
 
   /** Leaves the lease to expire if deleting it would delay the renewals of others. */
   private void deleteUnlessBusy() {
-    if (phase == Phase.AWAITING_HOLDERS && session.renewals.isFull()) {
+    if (phase == Phase.AWAITING_HOLDERS && session.hasRenewalBacklog()) {
       timer = session.afterUrgent(record.ttl(), this::expired);
     } else {
       deleteIfAwaitingHolders();
@@ -104,7 +104,7 @@ final class LeaseRemoval {
   }
 
   private void expired() {
-    if (phase == Phase.AWAITING_HOLDERS && session.renewals.isFull()) {
+    if (phase == Phase.AWAITING_HOLDERS && session.hasRenewalBacklog()) {
       phase = Phase.REMOVING;
       gone.complete(true);
     } else {

@@ -78,13 +78,7 @@ public final class LockBucket {
                         status -> {
                           check(status.config(), ttl);
                           if (plain) {
-                            risks(status.config(), replicas, server)
-                                .forEach(
-                                    risk ->
-                                        log.warn(
-                                            "Locks in bucket '{}' are UNSAFE: {}",
-                                            options.bucket(),
-                                            risk));
+                            checkSafeOnNats(status.config(), replicas, server);
                           }
                           return bucket;
                         }));
@@ -126,25 +120,34 @@ public final class LockBucket {
             });
   }
 
-  /** Describes the settings with which a NATS server can lose locks or grant one twice. */
-  static List<String> risks(BucketConfig found, int wantedReplicas, Capabilities server) {
-    var risks = new ArrayList<String>();
+  /** Refuses the settings with which a NATS server can grant a lock twice. */
+  static void checkSafeOnNats(BucketConfig found, int wantedReplicas, Capabilities server) {
     if (found.storage() == StorageKind.MEMORY) {
-      risks.add(
+      throw unsafe(
+          found,
           "it is stored in memory, so a restart can grant a lock twice and reset the fencing tokens; recreate it with file storage");
-    }
-    if (found.replicas() < wantedReplicas) {
-      risks.add(
-          "it has %s of %s replicas, so the loss of a server can end every hold and reset the fencing tokens; run 'nats stream edit KV_%s --replicas %s'"
-              .formatted(found.replicas(), wantedReplicas, found.name(), wantedReplicas));
     }
     if (found.replicas() > 1
         && server.recommendedReplicas() == 1
         && server.perKeyTtl() == Capabilities.TtlPrecision.NONE) {
-      risks.add(
-          "NATS before 2.10 can grant a lock twice in a replicated bucket; upgrade the servers");
+      throw unsafe(
+          found,
+          "NATS before 2.10 can grant a lock twice in a replicated bucket; upgrade the servers, or use one replica");
     }
-    return risks;
+    if (found.replicas() < wantedReplicas) {
+      log.warn(
+          "Lock bucket '{}' has {} of {} replicas, so the loss of a server can end every hold and reset the fencing tokens; run 'nats stream edit KV_{} --replicas {}'",
+          found.name(),
+          found.replicas(),
+          wantedReplicas,
+          found.name(),
+          wantedReplicas);
+    }
+  }
+
+  private static InvalidArgumentException unsafe(BucketConfig found, String why) {
+    return new InvalidArgumentException(
+        "bucket '" + found.name() + "' cannot be used for locks: " + why);
   }
 
   /**

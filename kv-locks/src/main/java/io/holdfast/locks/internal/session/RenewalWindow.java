@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Limits how many leases of one client have an unanswered renewal. The others wait, the most urgent
- * first, and each waits only once. A slow store thus gets fewer renewals. Without the limit it
- * would also get their retries, and would fall behind until every lease had expired.
+ * Limits how many leases of one client have an unanswered renewing write. The others wait, the most
+ * urgent first, and each waits only once. A slow store thus gets fewer renewals. Without the limit
+ * it would also get their retries, and would fall behind until every lease had expired.
  *
  * <p>Confined to the session's mailbox.
  *

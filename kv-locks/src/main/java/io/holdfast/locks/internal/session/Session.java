@@ -110,6 +110,7 @@ public final class Session implements Supervisor.Client {
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   final RenewalWindow renewals;
+  final KeepAlives keepAlives;
 
   private final KeyValueStore store;
   private final Supervisor supervisor;
@@ -147,6 +148,7 @@ public final class Session implements Supervisor.Client {
     this.mailbox = supervisor.mailbox();
     this.outside = new CallerRunsExecutor(scheduler);
     this.renewals = new RenewalWindow(clock);
+    this.keepAlives = new KeepAlives(this);
     this.lateWarning = new LateRenewalWarning(clock);
     this.requests =
         new SessionRequests(
@@ -519,6 +521,16 @@ public final class Session implements Supervisor.Client {
   /** Creates a retry policy whose warnings start with {@code problem}. */
   public Retry retry(String problem) {
     return new Retry(problem, clock, this::backoff);
+  }
+
+  /** Returns the bucket if a request has opened it, or null. */
+  @Nullable Bucket openBucket() {
+    return requests.openBucket();
+  }
+
+  /** Returns whether renewals wait because too many are unanswered. */
+  boolean hasRenewalBacklog() {
+    return renewals.isFull() || keepAlives.isFull();
   }
 
   private CompletionStage<Bucket> bucket() {

@@ -9,6 +9,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.DeferredRelease;
 import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
@@ -59,6 +60,12 @@ class QueuedAccess implements Acquirable {
   void checkMayWait(RequesterId requester) {}
 
   private Acquisition.Request request(RequesterId requester, Duration timeout) {
+    DeferredRelease kept =
+        holders.equals(keys.readers()) ? DeferredRelease.find(registry, keys.writers()) : null;
+    if (kept != null) {
+      // In the queue, a reader would wait for its own transaction, which keeps the write lock.
+      return new Downgrade.Request(keys, kept.hold().keys(), kept.hold().owner(), times, requester);
+    }
     return new SharedRequest(keys, holders, admission, times, Acquirer.queues(timeout), requester);
   }
 

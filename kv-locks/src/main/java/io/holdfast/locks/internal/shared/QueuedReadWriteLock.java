@@ -116,6 +116,8 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
     if (!writer.held()) {
       return CompletableFuture.failedFuture(lost(writer));
     }
+    // The release runs on another thread, which has none of the caller's transactions.
+    writer.deferred().offerToCaller();
     var downgraded = new CompletableFuture<Hold>();
     var unused =
         readUnder(writer, registry.session().options.leaseTtl(), reader -> reader)

@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.shared;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.ExclusiveRequest;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.RequesterId;
@@ -24,7 +25,7 @@ record SharedRequest(
     HoldTimes times,
     boolean queueing,
     RequesterId requester)
-    implements Acquisition.Request {
+    implements ExclusiveRequest {
   @Override
   public String name() {
     return keys.name();
@@ -38,6 +39,11 @@ record SharedRequest(
   @Override
   public String blockedReason() {
     return admission.blockedReason();
+  }
+
+  @Override
+  public @Nullable String exclusiveKey() {
+    return holders.equals(keys.writers()) ? holders : null;
   }
 
   @Override

@@ -1,35 +1,40 @@
 package io.holdfast.locks.internal.session;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.holdfast.kv.Capabilities.TtlPrecision.NONE;
+import static io.holdfast.kv.Capabilities.TtlPrecision.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Capabilities;
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.StorageKind;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LockBucketRisksTest {
-  private static List<String> risks(
+  private static void check(
       BucketConfig.Builder bucket, Capabilities.TtlPrecision ttl, int recommended) {
     var server =
         new Capabilities("NATS", false, false, ttl, Capabilities.Durability.UNKNOWN, recommended);
-    return LockBucket.risks(bucket.build(), recommended, server);
+    LockBucket.checkSafeOnNats(bucket.build(), recommended, server);
+  }
+
+  private static String refusal(BucketConfig.Builder bucket, Capabilities.TtlPrecision ttl) {
+    return assertThrows(InvalidArgumentException.class, () -> check(bucket, ttl, 1)).getMessage();
   }
 
   @Test
-  void shouldNameEachUnsafeSetting() {
-    var current = Capabilities.TtlPrecision.SECONDS;
-    assertEquals(List.of(), risks(BucketConfig.builder("L"), current, 1));
-    assertEquals(List.of(), risks(BucketConfig.builder("L").replicas(3), current, 3));
-    assertTrue(risks(BucketConfig.builder("L"), current, 3).get(0).contains("KV_L --replicas 3"));
-    assertTrue(
-        risks(BucketConfig.builder("L").storage(StorageKind.MEMORY), current, 1)
-            .get(0)
-            .contains("in memory"));
-    assertTrue(
-        risks(BucketConfig.builder("L").replicas(3), Capabilities.TtlPrecision.NONE, 1)
-            .get(0)
-            .contains("before 2.10"));
+  void shouldAcceptFileStorage() {
+    assertDoesNotThrow(() -> check(BucketConfig.builder("L"), NONE, 1));
+    assertDoesNotThrow(() -> check(BucketConfig.builder("L").replicas(3), NONE, 3));
+    assertDoesNotThrow(() -> check(BucketConfig.builder("L"), SECONDS, 3));
+  }
+
+  @Test
+  void shouldRefuseABucketThatCanGrantALockTwice() {
+    var inMemory = BucketConfig.builder("L").storage(StorageKind.MEMORY);
+    assertTrue(refusal(inMemory, SECONDS).contains("recreate it with file storage"));
+    assertTrue(refusal(BucketConfig.builder("L").replicas(3), NONE).contains("before 2.10"));
   }
 }

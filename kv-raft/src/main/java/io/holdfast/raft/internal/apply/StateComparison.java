@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects diverged replicas by comparing state hashes (guarantee G7). The leader collects the
  * hashes and notifies any node that differs from the majority; that node verifies the difference
- * and stops. If there is no majority, the error is only logged.
+ * and stops. If there is no majority, {@link SplitState} stops all nodes.
  *
  * <p>Thread-safe. Requests and the stop callback run outside the monitor.
  */
@@ -40,6 +41,7 @@ public final class StateComparison {
   private final PeerSender peerClient;
   private final Consumer<? super HoldfastException> stop;
   private final StorageListener listener;
+  private final SplitState split;
 
   private @Nullable Checkpoint compared;
   private final Map<Member, Long> hashes = new HashMap<>();
@@ -47,12 +49,17 @@ public final class StateComparison {
   private final Set<Member> notified = new HashSet<>();
   private boolean over;
 
-  /** Creates a comparison that calls {@code stop} if this node has diverged. */
+  /**
+   * Creates a comparison that calls {@code stop} if this node has diverged.
+   *
+   * @param oneRelease finds out whether all the given voters run this node's release
+   */
   public StateComparison(
       Member self,
       Function<Member, String> names,
       StateCheckpoints checkpoints,
       PeerSender peerClient,
+      Function<Set<Member>, CompletableFuture<Boolean>> oneRelease,
       Consumer<? super HoldfastException> stop,
       StorageListener listener) {
     this.self = self;
@@ -61,6 +68,7 @@ public final class StateComparison {
     this.peerClient = peerClient;
     this.stop = stop;
     this.listener = listener;
+    this.split = new SplitState(self, peerClient, oneRelease, stop);
   }
 
   /** Requests missing hashes. The leader calls this periodically. */
@@ -89,6 +97,20 @@ public final class StateComparison {
       peerClient.ask(
           peer, question, REQUEST_TIMEOUT, new HashCallback(peer, mine, Set.copyOf(voters)));
     }
+    stopIfSplit(mine, voters);
+  }
+
+  private void stopIfSplit(Checkpoint about, Set<Member> voters) {
+    boolean isSplit;
+    synchronized (this) {
+      isSplit =
+          about.equals(compared)
+              && hashes.keySet().equals(voters)
+              && majority(voters.size()).isEmpty();
+    }
+    if (isSplit) {
+      split.stopAll(about, Set.copyOf(voters));
+    }
   }
 
   /** Handles one peer's hash response. */
@@ -113,6 +135,7 @@ public final class StateComparison {
         return; // An older release; skip it for this checkpoint.
       }
       recordHash(peer, mine, answer, voters);
+      stopIfSplit(mine, voters);
     }
 
     @Override
@@ -208,6 +231,9 @@ public final class StateComparison {
 
   /** Returns this node's hash, and stops the node if the request shows that it has diverged. */
   public StateHashRequest.Response answer(StateHashRequest question) {
+    if (question instanceof StateHashRequest.NoMajority) {
+      split.stopThisNode(question.index());
+    }
     Optional<Checkpoint> mine = checkpoints.at(question.index(), question.form());
     if (mine.isEmpty()) {
       return StateHashRequest.Response.UNKNOWN;

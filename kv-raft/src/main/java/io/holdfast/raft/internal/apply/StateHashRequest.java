@@ -23,6 +23,9 @@ public sealed interface StateHashRequest {
   /** Reports the majority's hash, which the receiver compares with its own. */
   record MajorityHash(long index, int form, long hash) implements StateHashRequest {}
 
+  /** Reports that no hash has a majority. Sent only if all voters run the sender's release. */
+  record NoMajority(long index, int form) implements StateHashRequest {}
+
   /**
    * The response.
    *
@@ -65,7 +68,7 @@ public sealed interface StateHashRequest {
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
-    out.u8(this instanceof MajorityHash ? 2 : 1);
+    out.u8(this instanceof NoMajority ? 3 : this instanceof MajorityHash ? 2 : 1);
     out.fixed64(index());
     out.varint(form());
     if (this instanceof MajorityHash majority) {
@@ -87,7 +90,8 @@ public sealed interface StateHashRequest {
         switch (kind) {
           case 1 -> new GetHash(in.fixed64(), in.unsignedInt());
           case 2 -> new MajorityHash(in.fixed64(), in.unsignedInt(), in.fixed64());
-          default -> throw in.unknown("kind", 1, kind, "1 and 2");
+          case 3 -> new NoMajority(in.fixed64(), in.unsignedInt());
+          default -> throw in.unknown("kind", 1, kind, "1 to 3");
         };
     in.end();
     return question;

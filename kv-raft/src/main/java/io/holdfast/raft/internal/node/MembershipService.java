@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.time.Repeating;
@@ -10,13 +11,16 @@ import io.holdfast.raft.cluster.Cluster;
 import io.holdfast.raft.cluster.ClusterLog;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.internal.Introduction;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.PeersFile;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Persists member list changes and runs periodic membership maintenance for one node. Thread-safe.
@@ -46,7 +50,8 @@ public final class MembershipService implements AutoCloseable {
             () -> Birth.idIn(spec.storage().directory().birth()),
             place.book(),
             log,
-            place.own());
+            place.own(),
+            spec.scheduler().clock());
     this.messages = new ServerRelay(place, log, cluster);
     place.comparison().attach(log);
     this.port = Objects.requireNonNull(spec.port());
@@ -90,9 +95,19 @@ public final class MembershipService implements AutoCloseable {
     return cluster;
   }
 
-  /** See {@link Cluster#isUpgraded}. */
-  public boolean isUpgraded() {
-    return cluster.isUpgraded();
+  /** See {@link Cluster#supports}. */
+  public boolean supports(int format) {
+    return cluster.supports(format);
+  }
+
+  /** See {@link Cluster#majorityTime}. */
+  public @Nullable WallTime majorityTime() {
+    return cluster.majorityTime();
+  }
+
+  /** See {@link Cluster#runOneRelease}. */
+  public CompletableFuture<Boolean> runOneRelease(Set<Member> voters) {
+    return cluster.runOneRelease(voters);
   }
 
   /** Handles a new member list, on the apply thread. */

@@ -1,15 +1,26 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.WallTime;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.internal.apply.LeaderState;
 import io.holdfast.raft.internal.read.ReadBarrier;
 import io.holdfast.raft.write.WritePath;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Adapts the node for the write path. Thread-safe. */
+/**
+ * Adapts the node for the write path. Thread-safe.
+ *
+ * @param cluster supplies null for a standalone node
+ */
 public record WritePathAdapter(
-    LogContext spec, LeaderState leaderState, ReadBarrier barrier, Supplier<ConsensusGroup> joined)
+    LogContext spec,
+    LeaderState leaderState,
+    ReadBarrier barrier,
+    Supplier<ConsensusGroup> joined,
+    Supplier<@Nullable MembershipService> cluster)
     implements WritePath.Node {
   @Override
   public ConsensusGroup group() {
@@ -25,6 +36,18 @@ public record WritePathAdapter(
   @Override
   public boolean hasPeers() {
     return spec.hasPeers();
+  }
+
+  @Override
+  public @Nullable WallTime majorityTime() {
+    MembershipService members = cluster.get();
+    return members == null || group().isSoleVoter() ? WallTime.NEVER : members.majorityTime();
+  }
+
+  @Override
+  public boolean datesBuckets() {
+    MembershipService members = cluster.get();
+    return members == null || members.supports(Command.CreateBucketAt.FORMAT);
   }
 
   @Override

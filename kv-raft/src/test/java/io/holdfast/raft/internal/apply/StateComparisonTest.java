@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,8 @@ class StateComparisonTest {
 
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final List<String> stopped = new ArrayList<>();
+
+  private boolean oneRelease = true;
 
   StateComparisonTest() {
     for (Member member : List.of(ONE, TWO, THREE)) {
@@ -58,6 +61,7 @@ class StateComparisonTest {
               Member::toString,
               checkpoints,
               this::ask,
+              voters -> CompletableFuture.completedFuture(oneRelease),
               cause -> stopped.add(self.number() + ": " + cause.getMessage()),
               StorageListener.NONE);
     }
@@ -125,10 +129,49 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldStopNoNodeWithoutAMajorityHash() {
+  void shouldStopAllNodesWithoutAMajorityHashOnceAllHaveReported() {
     apply("one", "two", "three");
+    node(THREE).reachable = false;
     look(ONE);
     assertEquals(List.of(), stopped);
+
+    node(THREE).reachable = true;
+    look(ONE);
+
+    assertAllStopped();
+  }
+
+  @Test
+  void shouldStopNoNodeWithoutAMajorityHashWhileReleasesDiffer() {
+    apply("one", "two", "three");
+    oneRelease = false;
+    look(ONE);
+    assertEquals(List.of(), stopped);
+
+    oneRelease = true;
+    look(ONE);
+
+    assertAllStopped();
+  }
+
+  @Test
+  void shouldStopTheLeaderAlthoughAPeerDoesNotAnswerTheNotice() {
+    apply("one", "two", "three");
+    oneRelease = false;
+    look(ONE);
+    oneRelease = true;
+    node(THREE).reachable = false;
+
+    look(ONE);
+
+    assertEquals(List.of('2', '1'), stopped.stream().map(each -> each.charAt(0)).toList());
+  }
+
+  private void assertAllStopped() {
+    assertEquals(
+        List.of('1', '2', '3'),
+        stopped.stream().map(each -> each.charAt(0)).distinct().sorted().toList());
+    assertTrue(stopped.stream().allMatch(each -> each.contains("'holdfast recover'")));
   }
 
   /** If two states differ, only the third shows which is correct. */

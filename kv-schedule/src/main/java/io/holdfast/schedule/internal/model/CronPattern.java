@@ -16,6 +16,9 @@ final class CronPattern {
   /** The rarest day, 29 February on a given weekday, recurs within 40 years. */
   private static final int SEARCH_YEARS = 41;
 
+  /** An expression that lists every value of every field has under 700 characters. */
+  private static final int MAX_LENGTH = 4096;
+
   private static final Map<String, String> MACROS =
       Map.of(
           "@HOURLY",
@@ -43,6 +46,9 @@ final class CronPattern {
 
   /** Parses an expression, or throws {@link IllegalArgumentException} with the reason. */
   CronPattern(String expression) {
+    if (expression.length() > MAX_LENGTH) {
+      throw new IllegalArgumentException("it has more than " + MAX_LENGTH + " characters");
+    }
     String written = expression.strip().toUpperCase(Locale.ROOT).replaceAll("\\s+", " ");
     if (written.matches("(CRON_)?TZ=.*")) {
       throw new IllegalArgumentException(

@@ -1,6 +1,7 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.schedule.Job;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -41,9 +42,9 @@ public final class CronTicks implements Ticks {
         "job '"
             + job
             + "': cron expression '"
-            + expression
+            + Excerpt.of(expression)
             + "' is invalid: "
-            + why
+            + Excerpt.ofMessage(why)
             + ". Use 'minute hour day-of-month month day-of-week', such as '30 3 * *"
             + " MON-FRI', optionally with seconds first, or @hourly, @daily, @weekly,"
             + " @monthly or @yearly");

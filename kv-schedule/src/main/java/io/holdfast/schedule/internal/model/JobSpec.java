@@ -1,6 +1,7 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Excerpt;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public record JobSpec(
     if (!isName(name)) {
       throw new InvalidArgumentException(
           "job name '"
-              + name
+              + Excerpt.of(name)
               + "' must be 1 to "
               + MAX_NAME_LENGTH
               + " letters, digits, '-' or '_'");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,5 +127,20 @@ class CronTicksTest {
     for (String part : List.of("job 'report'", "'" + expression + "'", why, "minute hour")) {
       assertTrue(message.contains(part), "'" + part + "' is not in: " + message);
     }
+  }
+
+  @Test
+  void shouldLimitTheLengthOfAnExpression() {
+    String longest = "1,".repeat(2043) + "11 * * * *";
+    assertEquals(
+        Instant.ofEpochSecond(60), CronTicks.of("j", longest, ZoneOffset.UTC).after(Instant.EPOCH));
+
+    String error =
+        assertThrows(
+                InvalidArgumentException.class,
+                () -> CronTicks.of("j", longest + " ", ZoneOffset.UTC))
+            .getMessage();
+
+    assertTrue(error.length() < 500 && error.contains("more than 4096 characters"), error);
   }
 }

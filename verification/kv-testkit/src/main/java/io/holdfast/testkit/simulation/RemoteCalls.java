@@ -5,6 +5,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.WriteTurns;
 import io.holdfast.kv.time.Scheduler.Cancellation;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ final class RemoteCalls {
   private final Link link;
   private final Trace trace;
   private final RequestIds ids;
+  private final WriteTurns turns;
   private final boolean recognised;
   private final Set<Call<?>> underWay = new LinkedHashSet<>();
   private boolean closed;
@@ -43,6 +45,11 @@ final class RemoteCalls {
     this.link = link;
     this.trace = trace;
     this.ids = new RequestIds(client.name());
+    this.turns = new WriteTurns(client.clock(), link.plan().requestTimeout());
+  }
+
+  WriteTurns turns() {
+    return turns;
   }
 
   /** Whether a request can change anything. */

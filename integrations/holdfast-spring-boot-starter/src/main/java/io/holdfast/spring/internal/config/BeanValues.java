@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -42,10 +43,10 @@ final class BeanValues {
     this.beans = beans;
   }
 
-  /** Call before the environment changes, with the keys that may change. */
-  void beforeChange(Set<String> keys) {
+  /** Call before the environment changes, with a test for the beans that may be affected. */
+  void beforeChange(Predicate<Target> affected) {
     for (Target target : check.targets()) {
-      if (keys.stream().anyMatch(target::reads) && bean(target) != null && !isRebound(target)) {
+      if (affected.test(target) && bean(target) != null && !isRebound(target)) {
         bound.computeIfAbsent(target, check::boundValues);
       }
     }

@@ -1,13 +1,10 @@
 package io.holdfast.spring.internal.config;
 
-import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.spring.internal.store.SetupException;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
@@ -23,15 +20,18 @@ final class BucketImport extends PropertySource.StubPropertySource {
 
   private static final Log log = Log.of(BucketImport.class);
   private static final String MARKER = "import of " + PREFIX;
+  private static final String OPTIONAL = "optional ";
 
   final String bucket;
   final boolean optional;
   final InvalidLevels invalidLevels = new InvalidLevels();
+  final TrialSources trial;
 
   BucketImport(String bucket, boolean optional) {
-    super(MARKER + bucket);
+    super((optional ? OPTIONAL : "") + MARKER + bucket);
     this.bucket = bucket;
     this.optional = optional;
+    this.trial = new TrialSources(PREFIX + bucket, getName());
   }
 
   /** Returns the imports, highest precedence first. */
@@ -42,20 +42,31 @@ final class BucketImport extends PropertySource.StubPropertySource {
         .toList();
   }
 
-  /** Applying values behind a library's wrapper would bypass what it does, such as decryption. */
-  static void warnOfWrapped(ConfigurableEnvironment environment) {
+  /**
+   * Refuses a mandatory import that a library's wrapper keeps from being read. Applying values
+   * behind the wrapper would bypass what it does, such as decryption.
+   */
+  static void checkWrapped(ConfigurableEnvironment environment) {
     for (PropertySource<?> source : environment.getPropertySources()) {
-      if (source.getName().startsWith(MARKER) && !(source instanceof BucketImport)) {
-        String bucket = source.getName().substring(MARKER.length());
+      String name = source.getName();
+      boolean optional = name.startsWith(OPTIONAL + MARKER);
+      if ((optional || name.startsWith(MARKER)) && !(source instanceof BucketImport)) {
+        String bucket = name.substring(name.indexOf(MARKER) + MARKER.length());
+        String cause = source.getClass().getName() + " wraps its property source";
+        String remedy = "set holdfast.config.bucket=" + bucket + " and read the ConfigView bean";
+        boolean read = environment.getPropertySources().contains(PREFIX + bucket);
+        if (!read && !optional) {
+          throw new SetupException(
+              "Cannot import holdfast:%s: %s.".formatted(bucket, cause),
+              "Set holdfast.url, so that the bucket is read earlier. Or remove the import, %s."
+                  .formatted(remedy));
+        }
         log.warn(
-            "Bucket '{}' {}, because {} wraps its property source. For current values, set"
-                + " holdfast.config.bucket={} and read the ConfigView bean",
+            "Bucket '{}' {}, because {}. For current values, {}",
             bucket,
-            environment.getPropertySources().contains(PREFIX + bucket)
-                ? "is not followed, so its changes need a restart"
-                : "is not read at all",
-            source.getClass().getName(),
-            bucket);
+            read ? "is not followed, so its changes need a restart" : "is not read at all",
+            cause,
+            remedy);
       }
     }
   }
@@ -65,29 +76,35 @@ final class BucketImport extends PropertySource.StubPropertySource {
   }
 
   /** Returns the values that were last applied. */
-  Map<String, Object> values(ConfigurableEnvironment environment) {
+  Settings values(ConfigurableEnvironment environment) {
     return environment.getPropertySources().get(PREFIX + bucket) instanceof MapPropertySource source
-        ? source.getSource()
-        : Map.of();
+        ? Settings.from(source.getSource())
+        : Settings.NONE;
   }
 
-  static Map<String, Object> valuesOf(ConfigSnapshot snapshot) {
-    var values = new TreeMap<String, Object>();
-    snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
-    return values;
-  }
-
-  /** Replaces all values at once, and returns the keys that changed. */
-  Set<String> apply(Map<String, Object> values, MutablePropertySources sources) {
-    var next = new MapPropertySource(PREFIX + bucket, values);
-    var changed = new TreeSet<>(values.keySet());
-    if (sources.get(next.getName()) instanceof EnumerablePropertySource<?> before) {
-      changed.addAll(List.of(before.getPropertyNames()));
-      changed.removeIf(key -> Objects.equals(before.getProperty(key), values.get(key)));
-      sources.replace(next.getName(), next);
-    } else {
-      sources.addBefore(getName(), next);
+  /** Replaces all values at once, and returns the keys that changed or moved. */
+  Set<String> apply(Settings values, MutablePropertySources sources) {
+    String name = PREFIX + bucket;
+    if (!(sources.get(name) instanceof EnumerablePropertySource<?> source)) {
+      sources.addBefore(getName(), new BucketValues(name, values));
+      return Settings.NONE.changedIn(values);
     }
+    Set<String> changed = valuesIn(source).changedIn(values);
+    sources.replace(
+        name,
+        source instanceof BucketValues own ? own.holding(values) : new BucketValues(name, values));
     return changed;
+  }
+
+  /** A library may have wrapped the source. */
+  private static Settings valuesIn(EnumerablePropertySource<?> source) {
+    if (source instanceof BucketValues own) {
+      return own.getSource();
+    }
+    var values = new LinkedHashMap<String, Object>();
+    for (String key : source.getPropertyNames()) {
+      values.put(key, String.valueOf(source.getProperty(key)));
+    }
+    return Settings.from(values);
   }
 }

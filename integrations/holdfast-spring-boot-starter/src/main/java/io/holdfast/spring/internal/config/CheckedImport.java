@@ -6,13 +6,18 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.store.SetupException;
 import java.io.File;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -29,14 +34,12 @@ final class CheckedImport {
   private final SettingsCheck check;
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
+  private final Duration timeout;
   private final LiveChanges changes;
   private final FailedBeans failedBeans;
 
-  /** Whether keys were left out at start-up, so that no valid values are known to compare with. */
-  private boolean incomplete;
-
-  private Map<String, Object> applied = Map.of();
-  private Map<String, Object> seen = Map.of();
+  private Settings applied = Settings.NONE;
+  private Settings seen = Settings.NONE;
 
   CheckedImport(
       BucketImport imported,
@@ -44,7 +47,9 @@ final class CheckedImport {
       SettingsCheck check,
       LogLevels logLevels,
       ConfigurableApplicationContext context,
-      @Nullable File directory) {
+      HoldfastProperties.ConfigSettings settings) {
+    File directory = settings.localCopyDir();
+    this.timeout = settings.timeout();
     this.imported = imported;
     this.view = view;
     this.check = check;
@@ -62,20 +67,28 @@ final class CheckedImport {
     return imported.bucket;
   }
 
-  /** Applies the first values or, if they are invalid, the best valid substitute. */
-  void load(Map<String, Object> values) {
+  /** Applies the first values or, if they are invalid, the last valid ones. */
+  void load(Settings values) {
     seen = values;
-    var statics = new StaticSettings(check.targets(), values.keySet());
+    var statics = new StaticSettings(check.targets(), values);
     var problems = check.problems(imported, values);
-    Optional<Map<String, Object>> substitute =
-        problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet(), statics);
+    Optional<Settings> substitute = problems.isEmpty() ? Optional.empty() : lastValid(statics);
     if (substitute.isPresent()) {
-      incomplete = saved == null || !saved.read().equals(substitute);
-      applied = incomplete ? Map.of() : substitute.get();
+      applied = substitute.get();
       report(problems, view.revision());
-      recheck(substitute.get(), statics);
     }
-    // Without a substitute, Spring reports the failure itself.
+    if (!problems.isEmpty()) {
+      recheck(substitute.orElse(values), statics);
+    }
+    // Without a substitute, Spring has the last word, but its report would quote the value.
+    if (substitute.isEmpty()
+        && problems.values().stream().anyMatch(SettingsCheck::concernsSecret)) {
+      throw new SetupException(
+          "Cannot import holdfast:%s: %s."
+              .formatted(bucket(), String.join("; ", problems.values())),
+          "No earlier valid value is known. Correct the setting with 'holdfast config set %s'."
+              .formatted(bucket()));
+    }
     apply(substitute.orElse(values));
     if (problems.isEmpty() && saved != null && view.state() != ConfigView.State.LOADING) {
       saved.write(values);
@@ -83,31 +96,39 @@ final class CheckedImport {
     warnIfShadowed(applied.keySet());
   }
 
-  /** Tries the last valid values, then leaving out one key, then all keys of the failing beans. */
-  private Optional<Map<String, Object>> substitute(
-      Map<String, Object> values, Set<Target> failing, StaticSettings statics) {
-    List<String> suspects =
-        values.keySet().stream()
-            .filter(key -> failing.stream().anyMatch(target -> target.reads(key)))
-            .toList();
-    Stream<Map<String, Object>> reduced =
-        Stream.concat(suspects.stream().map(List::of), Stream.of(suspects))
-            .map(
-                omitted -> {
-                  var rest = new TreeMap<>(values);
-                  omitted.forEach(rest::remove);
-                  return rest;
-                });
-    return Stream.concat(saved == null ? Stream.empty() : saved.read().stream(), reduced)
+  /** Tries the history first, because the local copy may be much older. */
+  private Optional<Settings> lastValid(StaticSettings statics) {
+    return Stream.concat(
+            history(), saved == null ? Stream.empty() : saved.read().map(Settings::from).stream())
         .filter(candidate -> recheck(candidate, statics).isEmpty())
         .findFirst();
+  }
+
+  private Stream<Settings> history() {
+    // A start from the local copy must not wait for the store a second time.
+    if (view.problem().isPresent()) {
+      return Stream.empty();
+    }
+    try {
+      return ((DefaultConfigView) view)
+          .history()
+          .toCompletableFuture()
+          .get(timeout.toNanos(), TimeUnit.NANOSECONDS)
+          .substitutes(key -> true)
+          .map(Settings::from);
+    } catch (ExecutionException | TimeoutException e) {
+      log.warn("Cannot read the last valid settings from the history of bucket '{}'", bucket(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return Stream.empty();
   }
 
   /**
    * Undoes the earlier checks, and checks other values. A check calls real setters, which may write
    * static fields, so the last one must be of the values that take effect.
    */
-  private Map<Target, String> recheck(Map<String, Object> values, StaticSettings statics) {
+  private Map<Target, String> recheck(Settings values, StaticSettings statics) {
     statics.restore();
     return check.problems(imported, values);
   }
@@ -115,12 +136,13 @@ final class CheckedImport {
   /** Applies the view's values, all or none, and publishes the change. */
   void update() {
     ConfigSnapshot snapshot = view.snapshot();
-    Map<String, Object> values = BucketImport.valuesOf(snapshot);
-    if (values.equals(seen)) {
+    Settings values = seen.next(snapshot);
+    boolean same = seen.changedIn(values).isEmpty();
+    seen = values;
+    if (same) {
       return;
     }
-    seen = values;
-    var statics = new StaticSettings(check.targets(), values.keySet());
+    var statics = new StaticSettings(check.targets(), values);
     var problems = check.problems(imported, values);
     boolean suspect = !problems.isEmpty();
     if (suspect) {
@@ -134,23 +156,24 @@ final class CheckedImport {
     if (!problems.isEmpty()) {
       return;
     }
-    changes.prepare(applied.keySet(), values.keySet());
+    Set<String> revalued = Placeholders.dependents(context.getEnvironment(), imported, values);
+    revalued.addAll(applied.revaluedIn(values));
+    changes.prepare(applied, values, revalued);
     Set<String> changed = apply(values);
-    incomplete = false;
     if (saved != null) {
       saved.write(values);
     }
     warnIfShadowed(changed);
     if (!changed.isEmpty()) {
       try {
-        changes.publish(changed, values.keySet(), ((DefaultConfigView) view)::reportNeedRestart);
+        changes.publish(changed, revalued, snapshot, ((DefaultConfigView) view)::reportNeedRestart);
       } finally {
         failedBeans.afterRefresh(changed, target -> check.placeholders(imported, values, target));
       }
     }
   }
 
-  private Set<String> apply(Map<String, Object> values) {
+  private Set<String> apply(Settings values) {
     applied = values;
     return imported.apply(values, context.getEnvironment().getPropertySources());
   }
@@ -168,9 +191,7 @@ final class CheckedImport {
           rejections.put(target.prefix().toString(), rejection);
           // A rollout is judged by the names of the rejections, so name its other keys too.
           for (String key : check.placeholders(imported, seen, target)) {
-            if (!target.reads(key)
-                && ((incomplete && !seen.containsKey(key))
-                    || !Objects.equals(seen.get(key), applied.get(key)))) {
+            if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
               rejections.putIfAbsent(key, rejection);
             }
           }

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.kv.internal.logging.Log;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -23,23 +24,23 @@ final class InvalidLevels {
   private static final Pattern EXPRESSION = Pattern.compile("[{(:]");
 
   private final Map<String, Object> withheld = new TreeMap<>();
+  private Settings all = Settings.NONE;
 
   /** Call after all buckets are applied, because a level can refer to another bucket's key. */
   void withhold(BucketImport imported, ConfigurableEnvironment environment) {
     if (bindsLevels(Binder.get(environment))) {
       return;
     }
-    var valid = new TreeMap<String, Object>();
-    imported
-        .values(environment)
-        .forEach(
-            (key, value) -> {
-              var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
-              var binder = new Binder(ConfigurationPropertySources.from(alone));
-              boolean expression = EXPRESSION.matcher(value.toString()).find();
-              (expression || bindsLevels(binder) ? valid : withheld).put(key, value);
-            });
-    imported.apply(valid, environment.getPropertySources());
+    var valid = new LinkedHashMap<String, Object>();
+    all = imported.values(environment);
+    all.forEach(
+        (key, value) -> {
+          var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
+          var binder = new Binder(ConfigurationPropertySources.from(alone));
+          boolean expression = EXPRESSION.matcher(value.toString()).find();
+          (expression || bindsLevels(binder) ? valid : withheld).put(key, value);
+        });
+    imported.apply(Settings.from(valid), environment.getPropertySources());
   }
 
   /** Warns of the withheld levels, and restores them so that they do not count as a change. */
@@ -54,8 +55,6 @@ final class InvalidLevels {
           key,
           imported.bucket);
     }
-    var all = new TreeMap<>(withheld);
-    all.putAll(imported.values(environment));
     imported.apply(all, environment.getPropertySources());
     withheld.clear();
   }

@@ -1,7 +1,10 @@
 package io.holdfast.spring.internal.config;
 
+import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.ConfigChangedEvent;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +22,7 @@ final class LiveChanges {
   private final LogLevels logLevels;
   private final BeanValues values;
   private final UnappliedKeys unapplied;
+  private final OutdatedOrders orders;
   private final DefaultRestorer restorer;
   private final ApplicationContext context;
   private final Set<String> unknownLevels = new TreeSet<>();
@@ -33,23 +37,35 @@ final class LiveChanges {
     this.logLevels = logLevels;
     this.values = new BeanValues(check, context.getBeanFactory());
     this.unapplied = new UnappliedKeys(bucket, values);
+    this.orders = new OutdatedOrders(bucket, check, values);
     this.restorer = new DefaultRestorer(bucket, check, context.getBeanFactory(), values);
     this.context = context;
   }
 
-  /** Call before the environment changes, with the bucket's keys before and after. */
-  void prepare(Set<String> before, Set<String> after) {
+  /**
+   * Call before the environment changes, with the bucket's values before and after, and the
+   * properties that get another value, directly or through a placeholder.
+   */
+  void prepare(Settings before, Settings after, Set<String> revalued) {
     levelsBefore = logLevels.beforeChange();
-    values.beforeChange(before);
-    values.beforeChange(after);
-    List<String> added = after.stream().filter(key -> !before.contains(key)).toList();
+    values.beforeChange(
+        target ->
+            before.isReadBy(target)
+                || after.isReadBy(target)
+                || revalued.stream().anyMatch(target::reads));
+    List<String> added =
+        before.revaluedIn(after).stream().filter(key -> !before.containsKey(key)).toList();
     values.beforeAddition(added, unapplied.keys());
   }
 
   /** Publishes a change that is not empty, and reports all keys that now need a restart. */
-  void publish(Set<String> changed, Set<String> present, Consumer<List<String>> needRestart) {
+  void publish(
+      Set<String> changed,
+      Set<String> revalued,
+      ConfigSnapshot now,
+      Consumer<List<String>> needRestart) {
     var deleted = new TreeSet<>(changed);
-    deleted.removeAll(present);
+    deleted.removeIf(now.keys()::contains);
     unknownLevels.removeAll(changed);
     for (String key : changed) {
       if (!logLevels.apply(key, deleted.contains(key), levelsBefore)) {
@@ -60,17 +76,22 @@ final class LiveChanges {
             bucket);
       }
     }
-    List<BeanValues.Value> before = unapplied.currentValues(changed);
+    List<BeanValues.Value> before = unapplied.currentValues(revalued);
     try {
       restorer.beforeRefresh(before);
       context.publishEvent(new ConfigChangedEvent(bucket, changed));
       restorer.afterRefresh(before, deleted);
     } finally {
-      needRestart.accept(withLevels(unapplied.find(before, changed)));
+      needRestart.accept(
+          all(unapplied.find(before, revalued), orders.find(changed, Snapshots.order(now).keys())));
     }
   }
 
-  private List<String> withLevels(List<String> ofBeans) {
-    return Stream.concat(ofBeans.stream(), unknownLevels.stream()).distinct().sorted().toList();
+  private List<String> all(List<String> ofBeans, Set<String> ofMaps) {
+    return Stream.of(ofBeans, ofMaps, unknownLevels)
+        .flatMap(Collection::stream)
+        .distinct()
+        .sorted()
+        .toList();
   }
 }

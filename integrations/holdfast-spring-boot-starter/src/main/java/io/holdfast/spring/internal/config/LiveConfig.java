@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
+import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
@@ -88,7 +89,7 @@ public final class LiveConfig
 
   @Override
   public void initialize(ListableBeanFactory beans) {
-    BucketImport.warnOfWrapped(context.getEnvironment());
+    BucketImport.checkWrapped(context.getEnvironment());
     if (imports.isEmpty()) {
       return;
     }
@@ -101,17 +102,18 @@ public final class LiveConfig
         }
         ConfigView view = view(imported.bucket);
         FirstLoad.await(view, imported, settings.timeout());
-        imported.apply(BucketImport.valuesOf(view.snapshot()), environment.getPropertySources());
+        imported.apply(
+            Settings.from(((DefaultConfigView) view).known()), environment.getPropertySources());
       }
     }
     var check = new SettingsCheck(context);
     var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
-      var gate = new CheckedImport(imported, view, check, levels, context, settings.localCopyDir());
+      var gate = new CheckedImport(imported, view, check, levels, context, settings);
       gate.load(imported.values(environment));
       checked.add(gate);
-      view.onChange(">", diff -> updateSoon(gate));
+      ((DefaultConfigView) view).observe(() -> updateSoon(gate));
     }
   }
 

@@ -40,11 +40,15 @@ final class OwnValidator {
         || hasValuesOutsideEnvironment(beans)) {
       return false;
     }
-    var definition = beans.getBeanDefinition(target.bean());
-    return !Defaults.isInitialized(target.type(), definition)
-        && (definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT
+    return !Defaults.isInitialized(target.type(), beans.getBeanDefinition(target.bean()))
+        && (isConstructorBound(target, beans)
             || Stream.of(target.type().getDeclaredConstructors())
                 .allMatch(constructor -> constructor.getParameterCount() == 0));
+  }
+
+  private static boolean isConstructorBound(Target target, ConfigurableListableBeanFactory beans) {
+    return beans.getBeanDefinition(target.bean()).getAttribute(BindMethod.class.getName())
+        == BindMethod.VALUE_OBJECT;
   }
 
   /** The real bean also reads the application's own configurer, which a copy does not. */
@@ -93,13 +97,15 @@ final class OwnValidator {
   }
 
   /** Returns the errors, or none if the validator throws, because it may lack the bean's state. */
-  static List<String> errors(Target target, @Nullable Object scratch) {
+  static List<String> errors(
+      Target target, @Nullable Object scratch, ConfigurableListableBeanFactory beans) {
     if (!(scratch instanceof Validator validator)) {
       return List.of();
     }
     var errors = new BeanPropertyBindingResult(scratch, target.prefix().toString());
     try {
-      if (validator.supports(target.type())) {
+      // Spring Boot does not ask a constructor-bound bean whether it supports its own class.
+      if (isConstructorBound(target, beans) || validator.supports(target.type())) {
         validator.validate(scratch, errors);
       }
     } catch (RuntimeException noVerdict) {

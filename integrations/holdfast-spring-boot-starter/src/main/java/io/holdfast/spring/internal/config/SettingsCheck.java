@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -46,6 +47,8 @@ import org.springframework.validation.annotation.Validated;
 final class SettingsCheck {
   private static final String BEAN_VALIDATION =
       "org.springframework.validation.beanvalidation.OptionalValidatorFactoryBean";
+
+  private static final Pattern QUOTED = Pattern.compile("'([^']+)'");
 
   /** A properties bean. One from a factory method has defaults that a scratch instance lacks. */
   record Target(String bean, ConfigurationPropertyName prefix, Class<?> type, boolean fromFactory) {
@@ -104,28 +107,21 @@ final class SettingsCheck {
   }
 
   /** Returns the reason for each bean that would not accept the values. */
-  Map<Target, String> problems(BucketImport imported, Map<String, Object> values) {
+  Map<Target, String> problems(BucketImport imported, Settings values) {
     return problems(imported, values, targets, name -> {});
   }
 
   /** Returns the names that the placeholders in a bean's values refer to. */
-  Set<String> placeholders(BucketImport imported, Map<String, Object> values, Target target) {
+  Set<String> placeholders(BucketImport imported, Settings values, Target target) {
     var names = new TreeSet<String>();
     var unused = problems(imported, values, List.of(target), names::add);
     return names;
   }
 
   private Map<Target, String> problems(
-      BucketImport imported,
-      Map<String, Object> values,
-      List<Target> tried,
-      Consumer<String> onPlaceholder) {
-    var sources = new MutablePropertySources();
-    context.getEnvironment().getPropertySources().stream()
-        .filter(
-            source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
-        .forEach(sources::addLast);
-    imported.apply(values, sources);
+      BucketImport imported, Settings values, List<Target> tried, Consumer<String> onPlaceholder) {
+    TrialSources trial = imported.trial.with(context.getEnvironment(), values);
+    var sources = trial.plain();
     var observed = new MutablePropertySources(sources);
     observed.addFirst(
         new PropertySource<>("placeholders") {
@@ -136,25 +132,25 @@ final class SettingsCheck {
           }
         });
     var resolver = new PropertySourcesPlaceholdersResolver(observed);
-    var binder = binder(ConfigurationPropertySources.from(sources), resolver);
+    var binder = binder(trial.forBinding(), resolver);
     var problems = new LinkedHashMap<Target, String>();
     for (Target target : tried) {
-      if (target.type.getName().startsWith("org.springframework.")
-          && values.keySet().stream().noneMatch(target::reads)) {
+      if (target.type.getName().startsWith("org.springframework.") && !values.isReadBy(target)) {
         continue;
       }
       try {
         if (target.fromFactory) {
           binder.bind(target.prefix, Bindable.of(target.type), handler(target));
         } else {
+          var beans = context.getBeanFactory();
           // A validator that refuses the values in use needs more than a scratch instance has.
           boolean validates =
-              OwnValidator.appliesTo(target, context.getBeanFactory())
+              OwnValidator.appliesTo(target, beans)
                   && isLikeItsCopy(target)
-                  && OwnValidator.errors(target, freshInstance(target)).isEmpty();
+                  && OwnValidator.errors(target, freshInstance(target), beans).isEmpty();
           Object scratch =
               binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
-          List<String> errors = validates ? OwnValidator.errors(target, scratch) : List.of();
+          List<String> errors = validates ? OwnValidator.errors(target, scratch, beans) : List.of();
           if (!errors.isEmpty()) {
             problems.put(target, String.join("; ", errors));
           }
@@ -165,6 +161,11 @@ final class SettingsCheck {
           problems.put(target, describe(e));
         }
       }
+    }
+    if (!problems.isEmpty()) {
+      // A message may quote any secret, also one that was never in the bucket.
+      List<String> secrets = Placeholders.secrets(sources);
+      problems.replaceAll((target, why) -> SecretKeys.mask(why, secrets));
     }
     return problems;
   }
@@ -249,6 +250,12 @@ final class SettingsCheck {
           .collect(Collectors.joining("; "));
     }
     return invalid(failure.getName().toString(), String.valueOf(Printable.message(cause)));
+  }
+
+  /** Returns whether a problem names a secret's key, or has had a secret masked. */
+  static boolean concernsSecret(String problem) {
+    return problem.contains(SecretKeys.HIDDEN)
+        || QUOTED.matcher(problem).results().anyMatch(key -> SecretKeys.isSecret(key.group(1)));
   }
 
   /** Reports are stored and logged, so a message that may quote a secret is left out. */

@@ -6,7 +6,6 @@ import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -15,10 +14,10 @@ import org.springframework.util.ReflectionUtils;
 final class StaticSettings {
   private final Map<Field, @Nullable Object> saved = new HashMap<>();
 
-  /** Saves the fields of the beans that read one of the keys. */
-  StaticSettings(List<Target> targets, Set<String> keys) {
+  /** Saves the fields of the beans that read one of the values. */
+  StaticSettings(List<Target> targets, Settings values) {
     for (Target target : targets) {
-      if (keys.stream().anyMatch(target::reads) && hasScratchInstance(target.type())) {
+      if (values.isReadBy(target) && hasScratchInstance(target.type())) {
         ReflectionUtils.doWithFields(
             target.type(), field -> saved.put(field, field.get(null)), StaticSettings::isSetting);
       }

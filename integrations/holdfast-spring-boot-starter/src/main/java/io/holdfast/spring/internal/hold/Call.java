@@ -7,6 +7,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldWork;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class Call {
   private final List<GuardedTransaction> callers;
   private volatile @Nullable GuardedTransaction transaction;
   private volatile boolean abandoned;
+  private volatile boolean newLock;
   private volatile CompletableFuture<Void> workEnded = CompletableFuture.completedFuture(null);
 
   /**
@@ -131,6 +133,24 @@ public final class Call {
   /** Returns whether the method's transaction began with this call, and so has read nothing. */
   public boolean hasOwnTransaction() {
     return transaction != null && !callers.contains(transaction);
+  }
+
+  /** Records that this call has acquired an exclusive lock that its callers did not have. */
+  public void tookLock() {
+    newLock = true;
+  }
+
+  /**
+   * Returns the transactions among {@code active} that may read from before the lock, which nothing
+   * else would notice. A fence makes its own check.
+   */
+  public List<GuardedTransaction> olderThanLock(List<GuardedTransaction> active) {
+    if (!newLock || fenced || active.isEmpty() || !callers.contains(active.get(0))) {
+      return List.of();
+    }
+    return active.stream()
+        .filter(each -> !(hold() instanceof HeldLock own && own.deferred().isKeptBy(each)))
+        .toList();
   }
 
   /** Records that the caller has left, and returns whether cancelling would roll the work back. */

@@ -10,6 +10,7 @@ public final class Libraries {
   public static final boolean HIBERNATE =
       has("org.springframework.orm.jpa.EntityManagerHolder") && has("org.hibernate.Session");
   public static final boolean JTA = has("jakarta.transaction.UserTransaction");
+  public static final boolean REACTOR = has("reactor.core.publisher.Mono");
   public static final boolean R2DBC = has("org.springframework.r2dbc.core.DatabaseClient");
   public static final boolean MYSQL_DRIVER =
       has("com.mysql.cj.jdbc.Driver") || has("org.mariadb.jdbc.Driver");

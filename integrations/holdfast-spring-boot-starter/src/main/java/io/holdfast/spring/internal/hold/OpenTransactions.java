@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.hold;
 
+import io.holdfast.locks.internal.hold.ReleasedLocks;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class OpenTransactions {
   /** The queue of the concurrent calls in these transactions. */
   final Turns turns = new Turns();
+
+  /** The locks that the application has released in these transactions. */
+  public final ReleasedLocks released = new ReleasedLocks();
 
   private final List<GuardedTransaction> open = new CopyOnWriteArrayList<>();
 

@@ -1,11 +1,9 @@
 package io.holdfast.spring.internal.method;
 
-import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
+import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,19 +22,14 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
-/**
- * Warns once of each annotated method that is called without Holdfast's advice. Not thread-safe.
- */
+/** Refuses an annotated method that Spring or a library would call without Holdfast's advice. */
 final class BypassedMethods {
-  private static final Log log = Log.of(BypassedMethods.class);
-
   /** The beans of test frameworks that replace other beans with objects that get no proxy. */
   private static final Pattern TEST_OVERRIDES =
       Pattern.compile(
           "(org\\.springframework\\.test\\.context\\.bean\\.override|com\\.ninjasquad\\.springmockk|org\\.spockframework)\\..*");
 
   private final ConfigurableListableBeanFactory beans;
-  private final Set<Method> reported = new HashSet<>();
 
   BypassedMethods(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
@@ -46,29 +39,26 @@ final class BypassedMethods {
     if (!needsAdvice(method)) {
       return;
     }
-    if (isCallback(name, type, method) && reported.add(method)) {
-      log.warn(
-          "{} runs unprotected when Spring initializes, stops or destroys bean '{}', because that call bypasses the proxy. {}",
-          method,
-          name,
+    if (isCallback(name, type, method)) {
+      throw new SetupException(
+          "%s would run unprotected when Spring initializes, stops or destroys bean '%s', because that call bypasses the proxy."
+              .formatted(method, name),
           callbackRemedy(method));
-    } else if (lacksAdvice(beans.getSingleton(name), type) && reported.add(method)) {
-      log.warn(
-          "{} runs unprotected, because bean '{}' has no proxy with Holdfast's advice. Move the method to a"
-              + " new @Component in a context with Holdfast's auto-configuration, and inject that with @Lazy",
-          method,
-          name);
-    } else if (wasAbandoned(name) && reported.add(method)) {
-      log.warn(
-          "{} may run unprotected, because Spring has abandoned the creation of bean '{}' in a cycle. Break the cycle with @Lazy",
-          method,
-          name);
-    } else if (AopUtils.isJdkDynamicProxy(beans.getSingleton(name))
-        && isFallback(type, method)
-        && reported.add(method)) {
-      log.warn(
-          "{} runs unprotected as a fallback, because Resilience4j bypasses a JDK proxy. Set spring.aop.proxy-target-class=true",
-          method);
+    } else if (lacksAdvice(beans.getSingleton(name), type)) {
+      throw new SetupException(
+          "%s would run unprotected, because bean '%s' has no proxy with Holdfast's advice."
+              .formatted(method, name),
+          "Move the method to a new @Component in a context with Holdfast's auto-configuration, and inject that with @Lazy.");
+    } else if (wasAbandoned(name)) {
+      throw new SetupException(
+          "%s would run unprotected, because Spring has abandoned the creation of bean '%s' in a cycle."
+              .formatted(method, name),
+          "Break the cycle with @Lazy.");
+    } else if (AopUtils.isJdkDynamicProxy(beans.getSingleton(name)) && isFallback(type, method)) {
+      throw new SetupException(
+          method
+              + " would run unprotected as a fallback, because Resilience4j bypasses a JDK proxy.",
+          "Set spring.aop.proxy-target-class=true.");
     }
   }
 

@@ -1,11 +1,10 @@
 package io.holdfast.spring.internal.method;
 
-import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
@@ -23,14 +22,12 @@ import org.springframework.core.Ordered;
  */
 final class CycleProxies
     implements SmartInstantiationAwareBeanPostProcessor, Ordered, BeanFactoryAware {
-  private static final Log log = Log.of(CycleProxies.class);
 
   private record Exposed(Object proxy, Object target) {}
 
   /** By bean name. Only the thread that creates a bean uses its entry. */
   private final Map<String, Exposed> inCreation = new ConcurrentHashMap<>();
 
-  private final Set<Method> reported = ConcurrentHashMap.newKeySet();
   private final BeanPostProcessor last = new RestoreTarget();
   private @Nullable ConfigurableBeanFactory beans;
 
@@ -63,18 +60,12 @@ final class CycleProxies
       Objects.requireNonNull(beans)
           .addBeanPostProcessor(last); // Adding it again moves it to the end.
     } else {
-      annotated.stream().filter(reported::add).forEach(method -> report(method, name, obstacles));
+      throw new SetupException(
+          "%s would run unprotected when it is scheduled or receives a message, because bean '%s' is in a cycle and %s."
+              .formatted(annotated.get(0), name, String.join(", and ", obstacles)),
+          "Move the method to a new bean that no other bean injects.");
     }
     return bean;
-  }
-
-  private static void report(Method method, String bean, List<String> obstacles) {
-    log.error(
-        "{} runs unprotected when it is scheduled or receives a message, because bean '{}' is in a"
-            + " cycle and {}. Move the unprotected method to a new bean that no other bean injects",
-        method,
-        bean,
-        String.join(", and ", obstacles));
   }
 
   /** Some libraries initialize objects without a name. */

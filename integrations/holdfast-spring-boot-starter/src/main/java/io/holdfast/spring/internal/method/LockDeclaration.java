@@ -17,8 +17,6 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.ExpressionException;
 import org.springframework.scheduling.annotation.Async;
@@ -34,11 +32,7 @@ public record LockDeclaration(
   private static final Duration ONE_ATTEMPT = Duration.ofMillis(1);
 
   static LockDeclaration of(Method method, ConfigurableBeanFactory beans) {
-    if (outlastsCall(method)) {
-      throw new SetupException(
-          "@DistributedLock cannot protect the reactive or suspending method " + method + ".",
-          "Return a Mono or a CompletableFuture. In Kotlin, use mono { ... } without suspend.");
-    }
+    LateResults.check(method);
     try {
       var lock =
           Objects.requireNonNull(
@@ -58,16 +52,6 @@ public record LockDeclaration(
           "@DistributedLock on " + method + " is invalid: " + e.getMessage() + ".",
           "Correct the annotation.");
     }
-  }
-
-  /** Spring's registry lacks Job, and knows Flow and Deferred only with their Reactor bridge. */
-  private static boolean outlastsCall(Method method) {
-    Class<?> result = method.getReturnType();
-    return KotlinDetector.isSuspendingFunction(method)
-        || result.getName().startsWith("kotlinx.coroutines.")
-        || (!CompletionStage.class.isAssignableFrom(result)
-            && !Libraries.isMono(result)
-            && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null);
   }
 
   private static Duration duration(String text, ConfigurableBeanFactory beans) {

@@ -45,7 +45,9 @@ final class LockRequests {
   @Nullable Grant acquire(LockDeclaration declared, Grant.Key key) {
     Observation wait = observe(declared);
     try {
-      Optional<? extends Hold> granted = declared.acquire(locks.obtain(), key.name());
+      Locks client = locks.obtain();
+      Optional<? extends Hold> granted =
+          DirectLocks.forAnnotation(() -> declared.acquire(client, key.name()));
       wait.lowCardinalityKeyValue("outcome", granted.isPresent() ? "granted" : "busy");
       return granted.map(hold -> own(hold, key)).orElse(null);
     } catch (InterruptedException e) {
@@ -75,7 +77,9 @@ final class LockRequests {
 
   /** Cancelling the future withdraws the request, and releases a grant that raced with it. */
   CompletableFuture<Grant> acquireAsync(LockDeclaration declared, Grant.Key key) {
-    CompletableFuture<? extends Hold> request = declared.acquireAsync(locks.obtain(), key.name());
+    Locks client = locks.obtain();
+    CompletableFuture<? extends Hold> request =
+        DirectLocks.forAnnotation(() -> declared.acquireAsync(client, key.name()));
     Observation wait = observe(declared);
     var granted = new CompletableFuture<Grant>();
     Futures.whenDone(granted, () -> request.cancel(false));
@@ -104,8 +108,10 @@ final class LockRequests {
   private Observation observe(LockDeclaration declared) {
     return Observation.createNotStarted("holdfast.lock.wait", observations.get())
         .lowCardinalityKeyValue("name", declared.annotation().name())
-        .lowCardinalityKeyValue("outcome", "failed")
-        .start();
+        // The meter of waits in progress takes its tags at the start.
+        .lowCardinalityKeyValue("outcome", "waiting")
+        .start()
+        .lowCardinalityKeyValue("outcome", "failed");
   }
 
   private static Observation failed(Observation wait, Throwable failure) {

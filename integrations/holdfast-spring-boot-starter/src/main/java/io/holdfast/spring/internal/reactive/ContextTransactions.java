@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.reactive;
 
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,30 @@ final class ContextTransactions {
         .filter(each -> !Collections.disjoint(each.connections, bound))
         .forEach(joinable::add);
     return joinable.stream().map(each -> use(each, context)).toList();
+  }
+
+  /** Returns those of the joinable transactions that can write, as far as Spring tells. */
+  static List<GuardedTransaction> writing(ContextView context) {
+    List<GuardedTransaction> joinable = joinable(context);
+    boolean readOnly =
+        !joinable.isEmpty() && context.get(TransactionContext.class).isCurrentTransactionReadOnly();
+    return readOnly ? joinable.subList(1, joinable.size()) : joinable;
+  }
+
+  /** Fails if one of the transactions can write, and would read rows from before a new lock. */
+  static void requireNoSnapshot(
+      String lock, List<GuardedTransaction> transactions, ContextView context) {
+    if (Libraries.R2DBC
+        && !transactions.isEmpty()
+        && !context.get(TransactionContext.class).isCurrentTransactionReadOnly()) {
+      R2dbcSnapshots.requireNoSnapshot(lock, transactions, context);
+    }
+  }
+
+  /** Returns the calls within the pipeline's outermost transaction, or null if that is unknown. */
+  static @Nullable RunningCalls calls(ContextView context) {
+    Pipeline pipeline = context.getOrDefault(Pipeline.class, null);
+    return pipeline == null ? null : pipeline.calls;
   }
 
   /** Returns a copy of what Spring has bound to the pipeline. */
@@ -123,6 +148,7 @@ final class ContextTransactions {
    * Spring may call their synchronizations early or never.
    */
   static final class Pipeline {
+    final RunningCalls calls = new RunningCalls();
     private final List<Guard> guards = new CopyOnWriteArrayList<>();
     private final Supplier<Duration> commitGrace;
     private volatile boolean guarded;

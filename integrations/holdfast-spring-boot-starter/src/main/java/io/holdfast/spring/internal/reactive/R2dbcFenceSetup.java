@@ -40,6 +40,7 @@ public final class R2dbcFenceSetup {
       try {
         client.sql("SELECT fence FROM holdfast_fence WHERE 1 = 0").then().block(TIMEOUT);
         if (MySql.is(product)) {
+          R2dbcTransactionFence.requireTransactions(client).block(TIMEOUT);
           R2dbcTransactionFence.text(client, MySql.SHOW_COLLATION)
               .blockOptional(TIMEOUT)
               .ifPresent(MySql::checkCollation);
@@ -51,6 +52,8 @@ public final class R2dbcFenceSetup {
                       .blockOptional());
         }
         return;
+      } catch (SetupException e) {
+        throw e;
       } catch (RuntimeException e) {
         String create = MySql.is(product) ? FenceTable.CREATE_MYSQL : FenceTable.CREATE;
         missing = SetupException.noFenceTable(e.getMessage(), create);

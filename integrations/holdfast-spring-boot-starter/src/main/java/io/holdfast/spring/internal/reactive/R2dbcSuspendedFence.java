@@ -7,7 +7,6 @@ import io.holdfast.spring.internal.transaction.BusyConnections.Activity;
 import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
-import io.holdfast.spring.internal.transaction.SuspendedFence.Protection;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
@@ -15,7 +14,6 @@ import io.r2dbc.spi.Wrapped;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.connection.SingleConnectionFactory;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.reactive.TransactionSynchronization;
@@ -25,10 +23,12 @@ import reactor.core.publisher.Mono;
 final class R2dbcSuspendedFence {
   private static final Duration IDLE_POLL = Duration.ofMillis(2);
   private static final int IDLE_POLLS = 100;
+  private static final Duration ANSWER_WAIT = Duration.ofMillis(100);
 
   private final LockSearch search = new LockSearch();
-  private final AnswerWait answerWait = new AnswerWait(System::nanoTime);
+
   private final SuspendedFence rule;
+  private final FencedSession session;
   private final Connection connection;
   private final DatabaseClient suspended;
   private final DatabaseClient current;
@@ -42,8 +42,9 @@ final class R2dbcSuspendedFence {
   private volatile boolean wasBusy;
 
   R2dbcSuspendedFence(TakenFence fence, ConnectionFactory database, Grant grant) {
-    this.connection = ((ConnectionHolder) fence.connection).getConnection();
-    this.rule = new SuspendedFence(fence.transaction, search, grant);
+    this.session = (FencedSession) fence.connection;
+    this.connection = session.holder.getConnection();
+    this.rule = new SuspendedFence(fence.transaction, grant);
     this.suspended =
         DatabaseClient.create(
             new SingleConnectionFactory(connection, database.getMetadata(), true));
@@ -56,41 +57,32 @@ final class R2dbcSuspendedFence {
   Mono<Boolean> tryRelyOn() {
     return check(there -> locate(current).flatMap(here -> compare(there, here)))
         .delayUntil(
-            protection ->
-                rule.needsCommitCheck(protection)
-                    ? ContextTransactions.register(new CommitCheck(this))
-                    : Mono.empty())
-        .doOnNext(protection -> grant.check())
-        .map(Protection::isReliedOn);
+            inPlace -> inPlace ? ContextTransactions.register(new CommitCheck(this)) : Mono.empty())
+        .doOnNext(inPlace -> grant.check());
   }
 
-  private Mono<Protection> compare(Location there, Location here) {
-    rule.forgetSearch();
-    if (R2dbcTransactionFence.hasLeftTransaction(connection)) {
-      return Mono.just(Protection.NONE);
-    }
-    // A deadlock, DDL or a rollback to a savepoint may have released the fence.
-    return there.equals(here)
-        ? new R2dbcTransactionFence(suspended, product, grant, false)
-            .repeat()
-            .thenReturn(Protection.VERIFIED)
-        : Mono.just(rule.compare(there, here));
+  /** A deadlock, DDL or a rollback to a savepoint may have released the fence. */
+  private Mono<Boolean> compare(Location there, Location here) {
+    return there.equals(here) && !R2dbcTransactionFence.hasLeftTransaction(connection)
+        ? new R2dbcTransactionFence(suspended, session, product, grant, false).repeat()
+        : Mono.just(false);
   }
 
-  private Mono<Protection> check(Function<Location, Mono<Protection>> ifAlive) {
+  /** Emits whether the fence is in place. */
+  private Mono<Boolean> check(Function<Location, Mono<Boolean>> ifAlive) {
     if (activity() == Activity.UNKNOWN) {
-      return unchecked("its driver does not report whether a result is being read");
+      return checkFromOutside();
     }
     return awaitIdle()
         .then(Mono.defer(this::ask))
         .map(ifAlive)
         .onErrorResume(failure -> Mono.just(checkAfter(failure)))
-        .defaultIfEmpty(unchecked("it is still reading a result or does not answer"))
+        .defaultIfEmpty(checkFromOutside())
         .flatMap(next -> next);
   }
 
-  private Mono<Protection> unchecked(String cause) {
-    return Mono.just(cause).map(rule::unchecked);
+  private Mono<Boolean> checkFromOutside() {
+    return Mono.defer(() -> session.isSeenBy(current));
   }
 
   /**
@@ -113,7 +105,8 @@ final class R2dbcSuspendedFence {
       }
       CompletableFuture<Location> sent = locate(suspended).toFuture();
       query = sent;
-      answer = answerWait.limit(Mono.fromFuture(sent, true)).cache();
+      // A query waits behind an unread result, whose reader may wait for the current transaction.
+      answer = Mono.fromFuture(sent, true).timeout(ANSWER_WAIT, Mono.empty()).cache();
     }
     return answer;
   }
@@ -133,18 +126,17 @@ final class R2dbcSuspendedFence {
         : Activity.IDLE;
   }
 
-  private Mono<Protection> checkAfter(Throwable failure) {
+  private Mono<Boolean> checkAfter(Throwable failure) {
     if (failure.getCause() instanceof R2dbcException cause
         && SuspendedFence.mayStillLock(cause.getSqlState())) {
       return suspended
           .sql(search.label())
           .then()
           .onErrorComplete()
-          .then(current.sql(search.query()).map(row -> Boolean.TRUE.equals(row.get(0))).one())
-          .map(rule::lockFound)
-          .defaultIfEmpty(Protection.NONE);
+          .then(current.sql(search.query()).fetch().one().hasElement());
     }
-    return Mono.just(rule.ended(failure));
+    rule.ended(failure);
+    return Mono.just(false);
   }
 
   private Mono<Location> locate(DatabaseClient client) {
@@ -160,12 +152,12 @@ final class R2dbcSuspendedFence {
     @Override
     public Mono<Void> beforeCommit(boolean readOnly) {
       return fence
-          .check(there -> Mono.just(Protection.VERIFIED))
+          .check(there -> Mono.just(true))
           .flatMap(
-              protection ->
+              inPlace ->
                   Mono.fromRunnable(
                       () -> {
-                        fence.rule.checkCommit(protection);
+                        fence.rule.checkCommit(inPlace);
                         fence.grant.check();
                       }));
     }

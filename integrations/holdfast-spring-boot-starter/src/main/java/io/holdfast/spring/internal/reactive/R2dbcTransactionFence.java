@@ -11,20 +11,21 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.MySql;
-import io.holdfast.spring.internal.transaction.SuspendedFence;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcTimeoutException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.r2dbc.BadSqlGrammarException;
 import org.springframework.r2dbc.connection.ConnectionHolder;
 import org.springframework.r2dbc.core.DatabaseClient;
-import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -32,7 +33,11 @@ import reactor.util.context.ContextView;
 
 /** Does what {@link FenceTable} does, in the R2DBC connection of a Spring transaction. */
 record R2dbcTransactionFence(
-    DatabaseClient client, String product, Grant grant, boolean mayHaveRead) {
+    DatabaseClient client,
+    FencedSession session,
+    String product,
+    Grant grant,
+    boolean mayHaveRead) {
   private static final String INSERT =
       "INSERT INTO holdfast_fence (resource, fence) VALUES (:resource, :token)";
   private static final String SELECT =
@@ -46,6 +51,14 @@ record R2dbcTransactionFence(
           + " WHERE current_setting('transaction_read_only') = 'off'"
           + " AND (CURRENT_USER = SESSION_USER OR NOT row_security_active(oid))"
           + " AND has_table_privilege(oid, 'SELECT') AND has_table_privilege(oid, 'UPDATE')";
+
+  /** A rollback to a savepoint releases this lock with that of the row. */
+  private static final String HAS_WRITTEN =
+      "SELECT 1 FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'RowExclusiveLock'"
+          + " AND relation = to_regclass('holdfast_fence')";
+
+  private static final Set<ConnectionFactory> CHECKED =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   /** Other databases would need their own way to limit the wait. */
   static boolean supports(String product) {
@@ -68,13 +81,17 @@ record R2dbcTransactionFence(
           List<TakenFence> suspended = guarded.prepareFence(database, grant);
           Object connection =
               Objects.requireNonNull(ContextTransactions.resources(context).get(database));
+          var session = new FencedSession((ConnectionHolder) connection, product);
           var fence =
               new R2dbcTransactionFence(
-                  DatabaseClient.create(database), product, grant, mayHaveRead);
+                  DatabaseClient.create(database), session, product, grant, mayHaveRead);
           Mono<Void> own =
               fence
-                  .write()
-                  .then(Mono.fromRunnable(() -> guarded.fenced(database, connection, grant)));
+                  .checkEngine()
+                  .then(fence.write())
+                  .then(Mono.fromSupplier(() -> guarded.fenced(database, session, grant)))
+                  .filter(first -> first && !product.equals("PostgreSQL"))
+                  .flatMap(first -> fence.checkBeforeCommit());
           return Flux.fromIterable(suspended)
               .map(
                   taken ->
@@ -88,13 +105,40 @@ record R2dbcTransactionFence(
         });
   }
 
-  /** Warns if an unfenced method may read from the old snapshot of the pipeline's transaction. */
-  static void warnOfSnapshot(String lock, ContextView context) {
-    TransactionContext spring = context.get(TransactionContext.class);
-    if (databases(context).stream().anyMatch(each -> MySql.is(each.getMetadata().getName()))) {
-      Integer isolation = spring.getCurrentTransactionIsolationLevel();
-      MySql.warnOfSnapshot(lock, isolation, spring.isCurrentTransactionReadOnly());
-    }
+  /** Checks once for each factory, because the start-up does not reach every database. */
+  private Mono<Void> checkEngine() {
+    ConnectionFactory database = client.getConnectionFactory();
+    return !MySql.is(product) || CHECKED.contains(database)
+        ? Mono.empty()
+        : requireTransactions(client).then(Mono.fromRunnable(() -> CHECKED.add(database)));
+  }
+
+  static Mono<Void> requireTransactions(DatabaseClient client) {
+    return client
+        .sql(MySql.SHOW_TABLE)
+        .map(row -> String.valueOf(row.get(1, String.class)))
+        .one()
+        .doOnNext(MySql::requireTransactions)
+        .then();
+  }
+
+  /** TRUNCATE or other DDL commits, and so releases the fence's row. */
+  private Mono<Void> checkBeforeCommit() {
+    return ContextTransactions.register(
+        new TransactionSynchronization() {
+          @Override
+          public Mono<Void> beforeCommit(boolean readOnly) {
+            grant.check();
+            if (hasLeftTransaction(session.holder.getConnection())) {
+              return Mono.error(
+                  new IllegalStateException(
+                      ("cannot commit under '%s': a statement such as TRUNCATE has ended the transaction, and any"
+                              + " later ones were committed without the fence. Call ReactiveLocks.fence() after it")
+                          .formatted(grant.name())));
+            }
+            return lockAgain().onErrorMap(R2dbcTransactionFence.this::explain);
+          }
+        });
   }
 
   private static List<ConnectionFactory> databases(ContextView context) {
@@ -104,22 +148,24 @@ record R2dbcTransactionFence(
         .toList();
   }
 
-  /** Locks the row of an earlier fence again, and writes only if it has lost the token. */
-  Mono<Void> repeat() {
+  /**
+   * Locks the row of an earlier fence again, and writes only if it has lost the token. Emits
+   * whether the fence is in place.
+   */
+  Mono<Boolean> repeat() {
     if (!product.equals("PostgreSQL")) {
-      return lockAgain();
+      return lockAgain().thenReturn(true);
     }
-    Runnable warn = () -> SuspendedFence.warnOfUnchecked(grant, "it may not lock the row again");
-    return client
-        .sql(MAY_WRITE)
-        .fetch()
-        .first()
-        .switchIfEmpty(Mono.fromRunnable(warn))
-        .flatMap(may -> lockAgain());
+    return hasRow(MAY_WRITE)
+        .flatMap(may -> may ? lockAgain().thenReturn(true) : hasRow(HAS_WRITTEN));
+  }
+
+  private Mono<Boolean> hasRow(String query) {
+    return client.sql(query).fetch().all().count().map(rows -> rows > 0);
   }
 
   private Mono<Void> lockAgain() {
-    String row = grant.rows.isDefault() ? grant.rows.name() : grant.rows.own();
+    String row = grant.rows.tokenRow();
     // On PostgreSQL, only the write limits its wait for a rival.
     String lock = product.equals("PostgreSQL") ? " FOR UPDATE SKIP LOCKED" : " FOR UPDATE";
     return read(SELECT + lock, row)
@@ -195,14 +241,15 @@ record R2dbcTransactionFence(
     if (MySql.is(product)) {
       String limit = "SET innodb_lock_wait_timeout = ";
       var insert = execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", row, NONE);
-      return text(client, "SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)")
+      return session
+          .readLockTimeout(client)
           .flatMap(before -> resetOnce(limit + Long.parseLong(before)))
           .flatMap(reset -> client.sql(limit + seconds).then().then(insert).then(reset));
     }
     if (product.equals("PostgreSQL")) {
       String keep = " ON CONFLICT (resource) DO UPDATE SET fence = holdfast_fence.fence";
       var insert = setLockTimeout(seconds + "s").then(execute(INSERT + keep, row, NONE));
-      return text(client, "SHOW lock_timeout").flatMap(old -> insert.then(setLockTimeout(old)));
+      return session.readLockTimeout(client).flatMap(old -> insert.then(setLockTimeout(old)));
     }
     return Mono.empty();
   }

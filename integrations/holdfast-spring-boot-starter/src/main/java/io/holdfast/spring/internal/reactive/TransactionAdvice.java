@@ -6,6 +6,7 @@ import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -122,6 +123,8 @@ public final class TransactionAdvice implements SmartInstantiationAwareBeanPostP
     Object bean = invocation.getThis();
     Class<?> type = bean == null ? null : AopUtils.getTargetClass(bean);
     Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
+    var ensureRollback =
+        Mono.defer(() -> ensureRollback(interceptor, invocation.getMethod(), type));
     Flux<Object> work =
         Flux.deferContextual(
             context -> {
@@ -129,11 +132,24 @@ public final class TransactionAdvice implements SmartInstantiationAwareBeanPostP
               GuardedTransaction transaction = join(context);
               return Flux.fromIterable(Call.of(method, call))
                   .concatMap(each -> admit(each, transaction))
-                  .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)));
+                  .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)))
+                  .transform(
+                      each -> rollBackIfAbandoned(each, Call.of(method, call), ensureRollback));
             });
-    var ensureRollback =
-        Mono.defer(() -> ensureRollback(interceptor, invocation.getMethod(), type));
     return asResultOf(invocation, TransactionScope.work(work, ensureRollback));
+  }
+
+  private static Flux<Object> rollBackIfAbandoned(
+      Flux<Object> work, List<Call> calls, Mono<Void> ensureRollback) {
+    Mono<Object> outcome =
+        Mono.defer(
+            () ->
+                calls.stream().anyMatch(Call::isAbandoned)
+                    ? ensureRollback.then(Mono.error(new TransactionScope.Rollback()))
+                    : Mono.empty());
+    return calls.isEmpty()
+        ? work
+        : work.onErrorResume(failure -> outcome.then(Mono.error(failure))).concatWith(outcome);
   }
 
   /** A cancelled transaction rolls back even if the method's rules commit on every failure. */

@@ -259,7 +259,10 @@ final class TransactionScope {
       if (parent != null || emitted) {
         stop();
       } else {
-        unlessEndedIn(WORK_GRACE).subscribe(late -> stop());
+        // Stopping a locked method would release its lock while a call that it made still runs.
+        unlessEndedIn(WORK_GRACE)
+            .flatMap(late -> Mono.fromFuture(pipeline.calls.close()).thenReturn(late))
+            .subscribe(late -> stop());
       }
       subscription.request(Long.MAX_VALUE); // A value must not hold back the end.
     }

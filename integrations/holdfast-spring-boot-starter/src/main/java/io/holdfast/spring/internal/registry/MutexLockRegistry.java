@@ -1,12 +1,11 @@
 package io.holdfast.spring.internal.registry;
 
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
-import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.locks.internal.namespace.Namespace;
 import io.holdfast.spring.internal.method.LockName;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
@@ -18,17 +17,12 @@ import org.springframework.scheduling.TaskScheduler;
  */
 public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
   private final Locks locks;
-  private final Namespace namespace;
-  private final NameCollisions collisions;
-  private final Scheduler scheduler;
+  private final Supplier<Namespace> namespace;
   private final Renewals renewals = new Renewals();
 
-  public MutexLockRegistry(
-      Locks locks, Namespace namespace, NameCollisions collisions, Scheduler scheduler) {
+  public MutexLockRegistry(Locks locks, Supplier<Namespace> namespace) {
     this.locks = locks;
     this.namespace = namespace;
-    this.collisions = collisions;
-    this.scheduler = scheduler;
   }
 
   @Override
@@ -37,8 +31,8 @@ public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRe
   }
 
   private RegistryLock lock(Object key) {
-    String name = namespace.lockName(LockName.textOf(key, "the lock key"));
-    return new RegistryLock(locks, name, collisions, scheduler, renewals);
+    String name = namespace.get().lockName(LockName.textOf(key, "the lock key"));
+    return new RegistryLock(locks, name, renewals);
   }
 
   /** Has nothing to do, because an unused lock takes no memory. */

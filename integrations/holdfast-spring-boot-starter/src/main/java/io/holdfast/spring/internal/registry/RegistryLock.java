@@ -2,7 +2,6 @@ package io.holdfast.spring.internal.registry;
 
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
@@ -11,7 +10,6 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.locks.internal.hold.HeldLock;
-import io.holdfast.locks.internal.namespace.NameCollisions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -26,14 +24,9 @@ import org.springframework.util.ClassUtils;
  * The lock of one registry key. It is a proxy, because the interface {@code DistributedLock} exists
  * only in Spring Integration 7. Locks of one key are equal.
  */
-record RegistryLock(
-    Locks locks, String name, NameCollisions collisions, Scheduler scheduler, Renewals renewals)
-    implements InvocationHandler {
+record RegistryLock(Locks locks, String name, Renewals renewals) implements InvocationHandler {
   private static final ClassLoader LOADER = RegistryLock.class.getClassLoader();
   private static final Class<?>[] INTERFACES = interfaces();
-
-  /** How long a caller waits before the holder's application is checked. */
-  private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
   /** The greatest maximum hold time of a mutex. */
   private static final Duration MAX_TTL = Duration.ofDays(365);
@@ -66,21 +59,11 @@ record RegistryLock(
   }
 
   private @Nullable Object acquire(Method method, Object[] arguments) throws Throwable {
-    Scheduler.Cancellation check =
-        collisions.isEnabled()
-            ? scheduler.schedule(LONG_WAIT, () -> collisions.checkHolder(name))
-            : () -> {};
-    try {
-      Object result = call(method, arguments);
-      if (Boolean.FALSE.equals(result)) {
-        collisions.checkHolder(name);
-      } else {
-        renewals.add(locks.mutex(name).asLock().currentHold());
-      }
-      return result;
-    } finally {
-      check.cancel();
+    Object result = call(method, arguments);
+    if (!Boolean.FALSE.equals(result)) {
+      renewals.add(locks.mutex(name).asLock().currentHold());
     }
+    return result;
   }
 
   @SuppressWarnings("LockNotBeforeTry") // The caller unlocks.

@@ -100,11 +100,12 @@ public record HoldfastProperties(
    * Jobs.
    *
    * @param bucket Bucket for this application's jobs. Defaults to "jobs-" and the application name.
-   * @param spread Whether the instances divide the jobs, instead of one leader running all.
+   * @param spread Whether the instances divide the jobs, instead of one leader running all. By
+   *     default they do, unless max-concurrent-runs is set.
    * @param maxConcurrentRuns Limit on the active runs of this instance. By default there is none.
    */
   public record JobSettings(
-      @Nullable String bucket, boolean spread, @Nullable Integer maxConcurrentRuns) {}
+      @Nullable String bucket, @Nullable Boolean spread, @Nullable Integer maxConcurrentRuns) {}
 
   /**
    * Live configuration.

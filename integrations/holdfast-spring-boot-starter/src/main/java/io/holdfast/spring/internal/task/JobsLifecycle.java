@@ -14,7 +14,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
-/** Starts all {@link Job} beans, and lets their runs finish before beans are destroyed. */
+/**
+ * Starts all {@link Job} beans, so that other beans can add jobs as they start. None runs before
+ * the refresh has ended. Lets their runs finish before beans are destroyed.
+ */
 public final class JobsLifecycle implements SmartLifecycle {
   /** Stops after the web server, whose last requests may still trigger jobs. */
   static final int PHASE = DEFAULT_PHASE - 4096;
@@ -22,10 +25,15 @@ public final class JobsLifecycle implements SmartLifecycle {
   private final ConfigurableApplicationContext context;
   private final JobSettings settings;
   private final Duration timeout;
+  private final ApplicationStart start;
   private volatile @Nullable Jobs started;
 
   public JobsLifecycle(
-      ConfigurableApplicationContext context, JobSettings settings, Duration timeout) {
+      ConfigurableApplicationContext context,
+      JobSettings settings,
+      Duration timeout,
+      ApplicationStart start) {
+    this.start = start;
     this.settings = settings;
     this.context = context;
     this.timeout = timeout;
@@ -34,23 +42,32 @@ public final class JobsLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     Job[] declared = context.getBeanProvider(Job.class).stream().toArray(Job[]::new);
-    Integer limit = settings.maxConcurrentRuns();
     // With an option set, the application may add all its jobs later.
-    boolean configured = settings.spread() || limit != null;
+    boolean configured =
+        Boolean.TRUE.equals(settings.spread()) || settings.maxConcurrentRuns() != null;
     if (declared.length > 0 || configured) {
-      JobOptions options = settings.spread() ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT;
       Jobs jobs = context.getBean(Jobs.class);
       if (context.getBeanNamesForType(Job.class).length == 0 && isStartedByAncestor(jobs)) {
         return;
       }
-      if (configured) {
-        jobs.start(limit == null ? options : options.maxConcurrentRuns(limit), declared);
+      if (jobs instanceof LocalJobs local) {
+        local.campaignThrough(start.afterRefresh());
+      }
+      if (configured || settings.spread() != null) {
+        jobs.start(options(), declared);
       } else {
         // An application's own Jobs bean may implement only this method.
         jobs.start(declared);
       }
       started = jobs;
     }
+  }
+
+  private JobOptions options() {
+    Integer limit = settings.maxConcurrentRuns();
+    Boolean spread = settings.spread();
+    var options = limit == null ? JobOptions.DEFAULT : JobOptions.DEFAULT.maxConcurrentRuns(limit);
+    return spread == null ? options : spread ? options.spread() : options.onLeader();
   }
 
   /** A child context inherits the jobs, but the context that started them runs and drains them. */

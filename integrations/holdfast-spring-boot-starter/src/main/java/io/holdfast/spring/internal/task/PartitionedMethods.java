@@ -30,13 +30,16 @@ public final class PartitionedMethods implements SmartLifecycle {
   private final AnnotatedMethods annotated;
   private final Scheduler scheduler;
   private final Duration timeout;
+  private final ApplicationStart start;
   private final Map<String, PartitionWorker> workers = new ConcurrentHashMap<>();
 
   public PartitionedMethods(
       ConfigurableBeanFactory beans,
       AnnotatedMethods annotated,
       Scheduler scheduler,
-      Duration timeout) {
+      Duration timeout,
+      ApplicationStart start) {
+    this.start = start;
     this.beans = beans;
     this.annotated = annotated;
     this.scheduler = scheduler;
@@ -45,6 +48,10 @@ public final class PartitionedMethods implements SmartLifecycle {
 
   @Override
   public void start() {
+    start.afterRefresh().execute(this::startWorkers);
+  }
+
+  private void startWorkers() {
     for (Map.Entry<String, Method> each : annotated.partitioned()) {
       if (ScopedProxyUtils.isScopedTarget(each.getKey())) {
         continue; // Its proxy is listed too, and follows a refresh.

@@ -1,10 +1,15 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
@@ -16,6 +21,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Relates this thread's JDBC connections to its transactions, without opening any. */
 public final class JdbcConnections {
+  /** The SQL states of a statement that an active local or XA transaction forbids. */
+  private static final Set<String> IN_TRANSACTION = Set.of("25001", "XAE07");
+
   private JdbcConnections() {}
 
   /** Returns the connections with their data sources. */
@@ -84,14 +92,42 @@ public final class JdbcConnections {
     }
   }
 
-  /** Asking a connection for its database or its isolation could open it. */
-  public static void warnOfSnapshot(String lock) {
-    if (Libraries.MYSQL_DRIVER
-        && ThreadTransaction.joinable().stream().anyMatch(each -> !each.connections.isEmpty())) {
-      MySql.warnOfSnapshot(
-          lock,
-          TransactionSynchronizationManager.getCurrentTransactionIsolationLevel(),
-          TransactionSynchronizationManager.isCurrentTransactionReadOnly());
+  /** Fails if one of the transactions would read rows from before a lock that is taken now. */
+  public static void requireNoSnapshot(String lock, List<GuardedTransaction> transactions) {
+    if (!Libraries.MYSQL_DRIVER) {
+      return;
+    }
+    for (GuardedTransaction transaction : transactions) {
+      // JTA binds its connections only after the transaction has begun.
+      for (Object holder :
+          transaction.connections.isEmpty() ? unknown() : transaction.connections) {
+        try {
+          if (mayHaveSnapshot(((ConnectionHolder) holder).getConnection())) {
+            throw MySql.oldSnapshot(
+                lock, "spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED");
+          }
+        } catch (SQLException e) {
+          throw new UncategorizedSQLException("checking the snapshot for '" + lock + "'", null, e);
+        }
+      }
+    }
+  }
+
+  private static boolean mayHaveSnapshot(Connection connection) throws SQLException {
+    if (LazyFence.isUnopened(connection)
+        || !MySql.is(connection.getMetaData().getDatabaseProductName())
+        || connection.getTransactionIsolation() != Connection.TRANSACTION_REPEATABLE_READ) {
+      return false;
+    }
+    // This changes nothing, and fails once the transaction has used a table.
+    try (var statement = connection.createStatement()) {
+      statement.execute("SET TRANSACTION READ WRITE");
+      return false;
+    } catch (SQLException e) {
+      if (!IN_TRANSACTION.contains(String.valueOf(e.getSQLState()))) {
+        throw e;
+      }
+      return true;
     }
   }
 }

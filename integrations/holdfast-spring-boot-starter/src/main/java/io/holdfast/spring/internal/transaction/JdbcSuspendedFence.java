@@ -5,7 +5,6 @@ import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.TakenFence;
 import io.holdfast.spring.internal.transaction.SuspendedFence.Location;
 import io.holdfast.spring.internal.transaction.SuspendedFence.LockSearch;
-import io.holdfast.spring.internal.transaction.SuspendedFence.Protection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -16,54 +15,48 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
   /** MySQL's error after {@code LOCK TABLES}, which has committed the transaction. */
   private static final int TABLE_NOT_LOCKED = 1100;
 
+  private static final String BUSY = "it is still transferring rows";
+
   /** Returns whether a transaction relies on the fence, and so needs none of its own. */
   boolean tryRelyOn(GuardedTransaction transaction) throws SQLException {
     if (holder().getConnectionHandle() == null
         || !fence.transaction.connections.contains(holder())) {
-      return rule().unchecked("JTA manages its connection").isReliedOn();
+      throw rule().unverifiable("JTA manages its connection");
     }
-    Protection protection = check();
-    if (!protection.isReliedOn()) {
+    if (!isInPlace()) {
       return false;
     }
     grant.check();
-    if (rule().needsCommitCheck(protection)) {
-      transaction.checkBeforeCommit(this);
-    }
+    transaction.checkBeforeCommit(this);
     return true;
   }
 
-  private Protection check() throws SQLException {
+  private boolean isInPlace() throws SQLException {
     Connection suspended = holder().getConnection();
     Optional<Location> there;
     try {
       there = askSuspended();
     } catch (SQLException e) {
-      return checkAfter(e);
+      return isInPlaceAfter(e);
     }
-    rule().forgetSearch();
     if (there.isEmpty()) {
-      Protection assumed = rule().unchecked("it may still be transferring rows");
       // On PostgreSQL, the driver would send statements for this too.
-      boolean mayShareTable =
-          isPostgreSql(suspended)
-              || rule().compare(askDriver(suspended), askDriver(current)).isReliedOn();
-      return mayShareTable ? assumed : Protection.NONE;
+      if (isPostgreSql(suspended) || askDriver(suspended).equals(askDriver(current))) {
+        throw rule().unverifiable(BUSY);
+      }
+      return false;
     }
-    Location here = locate(current);
-    return (here.equals(there.get()) && !isPostgreSql(current))
-        ? repeat(suspended)
-        : rule().compare(there.get(), here);
+    return locate(current).equals(there.get()) && (isPostgreSql(current) || repeat(suspended));
   }
 
   /** Except on PostgreSQL, a deadlock or DDL releases a fence, and the connection goes on. */
-  private Protection repeat(Connection suspended) throws SQLException {
+  private boolean repeat(Connection suspended) throws SQLException {
     try {
       grant.rows.admit(suspended, grant.token, grant.fenceWait(), false);
-      return Protection.VERIFIED;
+      return true;
     } catch (SQLException e) {
       if (e.getErrorCode() == TABLE_NOT_LOCKED) {
-        return Protection.NONE;
+        return false;
       }
       throw e;
     }
@@ -93,23 +86,26 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
   @Override
   public void run() {
     try {
-      var unused = askSuspended();
+      if (askSuspended().isEmpty()) {
+        throw rule().unverifiable(BUSY);
+      }
     } catch (SQLException e) {
-      rule().checkCommit(checkAfter(e));
+      rule().checkCommit(isInPlaceAfter(e));
     }
   }
 
-  private Protection checkAfter(SQLException failure) {
+  private boolean isInPlaceAfter(SQLException failure) {
     if (!SuspendedFence.mayStillLock(failure.getSQLState())) {
-      return rule().ended(failure);
+      rule().ended(failure);
+      return false;
     }
     LockSearch search = search();
-    var unused = firstValue(holder().getConnection(), search.label());
-    return firstValue(current, search.query()).map(rule()::lockFound).orElse(Protection.NONE);
+    var unused = hasRow(holder().getConnection(), search.label());
+    return hasRow(current, search.query());
   }
 
   private SuspendedFence rule() {
-    return new SuspendedFence(fence.transaction, search(), grant);
+    return new SuspendedFence(fence.transaction, grant);
   }
 
   private LockSearch search() {
@@ -131,23 +127,30 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
     try (var statement = connection.createStatement();
         var row = statement.executeQuery(query.orElse(any))) {
       return query.isPresent() && row.next()
-          ? new Location(row.getString(1), row.getString(2) + database.getURL())
+          ? new Location(row.getString(1), row.getString(2) + server(connection))
           : askDriver(connection);
     }
   }
 
   private static Location askDriver(Connection connection) throws SQLException {
     // This comes first because it makes a lazy connection choose its database.
-    String url = connection.getMetaData().getURL();
+    String url = server(connection);
     return new Location(connection.getCatalog(), connection.getSchema() + url);
   }
 
-  private static Optional<Boolean> firstValue(Connection connection, String query) {
+  /** Leaves out the settings. On PostgreSQL, the query identifies the table by itself. */
+  private static String server(Connection connection) throws SQLException {
+    return isPostgreSql(connection)
+        ? ""
+        : String.valueOf(connection.getMetaData().getURL()).replaceFirst("\\?.*", "");
+  }
+
+  private static boolean hasRow(Connection connection, String query) {
     try (var statement = connection.createStatement();
         var rows = statement.executeQuery(query)) {
-      return rows.next() ? Optional.of(rows.getBoolean(1)) : Optional.empty();
+      return rows.next();
     } catch (SQLException e) {
-      return Optional.empty();
+      return false;
     }
   }
 }

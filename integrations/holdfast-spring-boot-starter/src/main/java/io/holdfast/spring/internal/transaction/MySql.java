@@ -1,12 +1,12 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.kv.internal.logging.Log;
-import java.sql.Connection;
+import io.holdfast.spring.internal.store.SetupException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What MySQL and MariaDB need, for JDBC and R2DBC alike. At their default isolation, a lock that is
@@ -16,22 +16,21 @@ public final class MySql {
   public static final String SHOW_COLLATION =
       "SELECT COLLATION(MAX(resource)) FROM holdfast_fence WHERE 1 = 0";
 
-  private static final String IN_FENCE_TABLE =
-      " WHERE table_schema = DATABASE() AND table_name = 'holdfast_fence'";
-  private static final String SHOW_ENGINE_WITHOUT_TRANSACTIONS =
-      "SELECT CAST(engine AS CHAR) FROM information_schema.tables"
-          + IN_FENCE_TABLE
-          + " AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO')";
+  public static final String SHOW_TABLE = "SHOW CREATE TABLE holdfast_fence";
+
+  private static final Pattern ENGINE_WITHOUT_TRANSACTIONS =
+      Pattern.compile(
+          "\n\\) ENGINE=(MyISAM|MRG_MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)\\b",
+          Pattern.CASE_INSENSITIVE);
   private static final String SHOW_GENERATED_KEY =
       "SELECT CAST(column_name AS CHAR) FROM information_schema.columns"
-          + IN_FENCE_TABLE
+          + " WHERE table_schema = DATABASE() AND table_name = 'holdfast_fence'"
           + " AND column_key = 'PRI' AND extra LIKE '%auto_increment%'"
           + " AND VERSION() NOT LIKE '%MariaDB%'";
 
   private static final Log log = Log.of(MySql.class);
   private static final Set<String> EXACT_COLLATIONS =
       Set.of("binary", "utf8mb4_nopad_bin", "utf8mb4_0900_bin");
-  private static final AtomicBoolean warnedOfSnapshots = new AtomicBoolean();
 
   private MySql() {}
 
@@ -51,20 +50,24 @@ public final class MySql {
   }
 
   /**
-   * Prints the migration for a fence table that locks no rows, or too many.
+   * Prints the migration for a fence table that locks too many rows.
    *
    * @param query returns a query's first value, if it has one and is permitted
    */
   public static void checkLocking(Function<String, Optional<String>> query) {
-    query.apply(SHOW_ENGINE_WITHOUT_TRANSACTIONS).ifPresent(MySql::warnOfEngine);
+
     query.apply(SHOW_GENERATED_KEY).ifPresent(MySql::warnOfGeneratedKey);
   }
 
-  private static void warnOfEngine(String engine) {
-    log.warn(
-        "The table holdfast_fence has the engine {}, which has no transactions, so a former holder"
-            + " can still write. Change it in a migration: ALTER TABLE holdfast_fence ENGINE=InnoDB",
-        engine);
+  /** Fails if the result of {@link #SHOW_TABLE} is a table that locks no rows. */
+  public static void requireTransactions(String definition) {
+    Matcher engine = ENGINE_WITHOUT_TRANSACTIONS.matcher(definition);
+    if (engine.find()) {
+      throw new SetupException(
+          "The table holdfast_fence has the engine %s, which has no transactions, so a former holder could still write."
+              .formatted(engine.group(1)),
+          "Change it in a migration: ALTER TABLE holdfast_fence ENGINE=InnoDB");
+    }
   }
 
   private static void warnOfGeneratedKey(String column) {
@@ -75,16 +78,13 @@ public final class MySql {
         column.replace("`", "``"));
   }
 
-  /** Without a fence, a call that reads old rows looks like a correct one, so none is refused. */
-  public static void warnOfSnapshot(String lock, @Nullable Integer isolation, boolean readOnly) {
-    if ((isolation == null || isolation == Connection.TRANSACTION_REPEATABLE_READ)
-        && !readOnly
-        && warnedOfSnapshots.compareAndSet(false, true)) {
-      log.warn(
-          "Lock '{}' was taken inside a transaction. On MySQL and MariaDB at REPEATABLE READ, if"
-              + " that has read anything, the method sees old rows and can lose updates. Set fenced"
-              + " = true, take the lock before the transaction begins, or use READ COMMITTED",
-          lock);
-    }
+  /** Returns the refusal of a lock in a transaction that may have a snapshot. */
+  public static IllegalStateException oldSnapshot(String lock, String readCommitted) {
+    return new IllegalStateException(
+        ("cannot work under lock '%s': the caller's transaction has used the database before the"
+                + " lock, and at REPEATABLE READ it would not see the last holder's writes. Set %s,"
+                + " take the lock before the transaction begins, or give a locked method"
+                + " fenced = true, REQUIRES_NEW or NOT_SUPPORTED")
+            .formatted(lock, readCommitted));
   }
 }

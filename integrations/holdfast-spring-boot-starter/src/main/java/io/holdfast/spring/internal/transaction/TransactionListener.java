@@ -21,20 +21,28 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * ends without a transaction, and any other manager suspends it while the transaction stays usable.
  */
 public final class TransactionListener implements TransactionExecutionListener {
+  private static final Pattern MESSAGES =
+      Pattern.compile("org\\.springframework\\.(jms|kafka|amqp|pulsar)\\..*TransactionManager");
+
   /** The managers without a database. Any unknown one may have a database. */
   private static final Pattern NO_DATABASE =
       Pattern.compile(
           "org\\.springframework\\.(jms|kafka|amqp|pulsar|batch|integration)\\..*TransactionManager");
 
   final boolean hasDatabase;
+  final boolean sendsMessages;
   private final Object manager;
 
   private TransactionListener(Object manager) {
     this.manager = manager;
-    this.hasDatabase =
-        Stream.<Class<?>>iterate(
-                AopUtils.getTargetClass(manager), Objects::nonNull, Class::getSuperclass)
-            .noneMatch(type -> NO_DATABASE.matcher(type.getName()).matches());
+    this.hasDatabase = !isA(NO_DATABASE, manager);
+    this.sendsMessages = isA(MESSAGES, manager);
+  }
+
+  private static boolean isA(Pattern types, Object manager) {
+    return Stream.<Class<?>>iterate(
+            AopUtils.getTargetClass(manager), Objects::nonNull, Class::getSuperclass)
+        .anyMatch(type -> types.matcher(type.getName()).matches());
   }
 
   /** Returns what the manager has bound to this thread, such as JPA's entity manager. */

@@ -15,7 +15,7 @@ class InvalidLevelsTest {
     var imported = new BucketImport("shop", false);
     environment.getPropertySources().addLast(imported);
     imported.apply(
-        Map.of("logging.level.a", expression, "logging.level.b", "warning"),
+        Settings.from(Map.of("logging.level.a", expression, "logging.level.b", "warning")),
         environment.getPropertySources());
 
     imported.invalidLevels.withhold(imported, environment);

@@ -35,9 +35,6 @@ public final class ConsumerApi {
   private static final int LIST_PAGE = 256;
   private static final int MAX_NAME = 255;
 
-  /** The most entries that a new consumer may scan on an event loop. */
-  private static final int MAX_LOOP_SCAN = 10_000;
-
   private final StoreReads reads;
   private final ConsumerRegistry consumers;
   private final ClusterConsumers cluster;
@@ -115,15 +112,13 @@ public final class ConsumerApi {
   }
 
   private static boolean scansMany(StreamName stream, BucketView bucket, ConsumerConfig config) {
-    long revisions =
+    long from =
         switch (config.deliverPolicy()) {
-          case "new" -> 0;
-          case ConsumerConfig.BY_START_SEQUENCE -> bucket.lastRevision() - config.startSequence();
-          default -> bucket.lastRevision();
+          case "new" -> bucket.lastRevision();
+          case ConsumerConfig.BY_START_SEQUENCE -> config.startSequence();
+          default -> 0;
         };
-    return revisions > MAX_LOOP_SCAN
-        && bucket.status().entries() > MAX_LOOP_SCAN
-        && !config.keyFilters(stream).stream().allMatch(KeyFilter::isLiteral);
+    return !bucket.isShortScan(from, KeyFilter.of(config.keyFilters(stream)));
   }
 
   private void checkReplicas(long replicas) {

@@ -3,6 +3,7 @@ package io.holdfast.net.jetstream.internal.consumer;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.consumer.config.ConsumerConfig;
 import io.holdfast.net.jetstream.internal.consumer.feed.ConsumerFeed;
@@ -24,12 +25,15 @@ import java.util.function.Supplier;
 /**
  * Restores saved consumers after a restart. Each bucket's consumers start once the bucket has
  * caught up, which may take a while in a cluster. Thread-safe.
+ *
+ * @param listings runs the consumers whose backlog is too long to scan on an event loop
  */
 public record ConsumerRecovery(
     StoreReads reads,
     ConsumerRegistry consumers,
     Router router,
-    Supplier<ScheduledExecutorService> executors) {
+    Supplier<ScheduledExecutorService> executors,
+    ScheduledExecutorService listings) {
   private static final Log log = Log.of(ConsumerRecovery.class);
   private static final long RETRY_MILLIS = 500;
 
@@ -88,8 +92,10 @@ public record ConsumerRecovery(
     try {
       ConsumerConfig config =
           ConsumerConfig.read(stream, from.id().name(), RequestBody.parse(from.config()));
-      consumer =
-          AbstractConsumer.of(stream, config, from.created(), router, executors.get(), consumers);
+      var filter = KeyFilter.of(config.keyFilters(stream));
+      ScheduledExecutorService executor =
+          bucket.isShortScan(from.streamSequence(), filter) ? executors.get() : listings;
+      consumer = AbstractConsumer.of(stream, config, from.created(), router, executor, consumers);
     } catch (ApiError e) {
       log.warn("Cannot restore consumer {}: {}", from.id(), e.description());
       return;

@@ -189,7 +189,13 @@ final class PushConsumer extends AbstractConsumer {
   }
 
   private void scheduleHeartbeat(long nanos) {
-    heartbeat = executor().schedule(this::sendHeartbeat, nanos, TimeUnit.NANOSECONDS);
+    long early = Math.floorMod(System.nanoTime() + nanos, heartbeatSlack());
+    heartbeat = executor().schedule(this::sendHeartbeat, nanos - early, TimeUnit.NANOSECONDS);
+  }
+
+  /** Heartbeats may be this early, so that those of many consumers wake the server once. */
+  private long heartbeatSlack() {
+    return Math.max(1, config().heartbeat().toNanos() / 8);
   }
 
   private void sendHeartbeat() {
@@ -204,7 +210,7 @@ final class PushConsumer extends AbstractConsumer {
     }
     long interval = config().heartbeat().toNanos();
     long silence = System.nanoTime() - lastSentNanos;
-    if (silence >= interval) {
+    if (silence >= interval - heartbeatSlack()) {
       if (isolated.getAsBoolean()) {
         // A heartbeat would claim that nothing has changed, and NATS clients leave a node only
         // when it closes their connection.

@@ -7,6 +7,8 @@ import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.wire.EntryMessage;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.protocol.Message;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class BatchResponse {
   private final Supplier<@Nullable Entry> source;
   private final String endLines;
   private final boolean omitHeaders;
+  private final Executor reader;
 
   private long messagesLeft;
   private long bytesLeft;
@@ -37,6 +40,7 @@ final class BatchResponse {
    *
    * @param pending the expected number of entries
    * @param endLines extra headers for the end marker, each preceded by CRLF
+   * @param reader runs the later slices, off the event loop if {@code source} scans
    */
   BatchResponse(
       Router router,
@@ -45,7 +49,8 @@ final class BatchResponse {
       Supplier<@Nullable Entry> source,
       Limits limits,
       long pending,
-      String endLines) {
+      String endLines,
+      Executor reader) {
     this.router = router;
     this.stream = stream;
     this.replyTo = replyTo;
@@ -55,6 +60,7 @@ final class BatchResponse {
     this.omitHeaders = limits.omitHeaders();
     this.pending = pending;
     this.endLines = endLines;
+    this.reader = reader;
   }
 
   /**
@@ -73,7 +79,7 @@ final class BatchResponse {
       return;
     }
     if (!interest.hasRoom()) {
-      interest.whenRoom(this::send);
+      interest.whenRoom(this::resume);
       return;
     }
     long sliceBytes = SLICE_BYTES;
@@ -90,7 +96,16 @@ final class BatchResponse {
       sliceBytes -= message.size();
     }
     // Yield the event loop between slices.
-    interest.later(this::send);
+    interest.later(this::resume);
+  }
+
+  private void resume() {
+    try {
+      reader.execute(this::send);
+    } catch (RejectedExecutionException busy) {
+      // The end marker reports the pending entries, which the client then asks for.
+      router.interest(replyTo).deliver(end());
+    }
   }
 
   private Message message(Entry entry) {

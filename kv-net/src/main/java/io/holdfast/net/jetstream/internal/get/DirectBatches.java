@@ -2,9 +2,11 @@ package io.holdfast.net.jetstream.internal.get;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.wire.Revisions;
+import io.holdfast.net.jetstream.internal.wire.ScanView;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.jetstream.internal.wire.Timestamps;
 import java.util.ArrayList;
@@ -50,7 +52,7 @@ public record DirectBatches(MultiLastReader newest, Router router, Executor scan
       DirectGet.status(reply, "404 Message Not Found");
       return;
     }
-    long pending = Revisions.count(bucket, first.revision(), filter);
+    long pending = Revisions.count(new ScanView(bucket, reply), first.revision(), filter);
     new BatchResponse(
             router,
             name,
@@ -58,7 +60,10 @@ public record DirectBatches(MultiLastReader newest, Router router, Executor scan
             new EntryIterator(bucket, filter, first.revision()),
             new BatchResponse.Limits(wanted.batch(), wanted.maxBytes(), wanted.omitHeaders()),
             pending,
-            "")
+            "",
+            filter.equals(">") || bucket.isShortScan(first.revision(), KeyFilter.of(filter))
+                ? Runnable::run
+                : scans)
         .send();
   }
 
@@ -81,7 +86,7 @@ public record DirectBatches(MultiLastReader newest, Router router, Executor scan
       return CompletableFuture.completedFuture(null);
     }
     return newest
-        .find(bucket, filters, upTo)
+        .find(new ScanView(bucket, reply), filters, upTo)
         .thenAccept(found -> multiLast(name, found, wanted, replyTo, reply));
   }
 
@@ -109,7 +114,8 @@ public record DirectBatches(MultiLastReader newest, Router router, Executor scan
             () -> each.hasNext() ? each.next() : null,
             new BatchResponse.Limits(wanted.batch(), wanted.maxBytes(), wanted.omitHeaders()),
             entries.size(),
-            "\r\nNats-UpTo-Sequence: " + found.bound())
+            "\r\nNats-UpTo-Sequence: " + found.bound(),
+            Runnable::run)
         .send();
   }
 

@@ -19,15 +19,18 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Handles the {@code STREAM.MSG} requests, which get or delete one message. Thread-safe. */
 public final class MessageApi {
   private final LocalStore store;
   private final StoreReads reads;
+  private final Executor scans;
 
-  public MessageApi(LocalStore store, StoreReads reads) {
+  public MessageApi(LocalStore store, StoreReads reads, Executor scans) {
     this.store = store;
     this.reads = reads;
+    this.scans = scans;
   }
 
   public CompletionStage<Map<String, Object>> get(ApiRequest request) {
@@ -43,15 +46,12 @@ public final class MessageApi {
     boolean withHeaders = !body.flag("no_hdr");
     return reads
         .forRequest(request.reply())
-        .bucket(
-            name,
-            bucket -> {
-              Entry entry = selector.find(name, bucket);
-              if (entry == null) {
-                throw ApiError.noMessage();
-              }
-              return Map.of("message", message(name, entry, withHeaders));
-            });
+        .bucket(name, bucket -> bucket)
+        .thenCompose(bucket -> selector.find(name, bucket, request.reply(), scans))
+        .thenApply(
+            found ->
+                Map.of(
+                    "message", message(name, found.orElseThrow(ApiError::noMessage), withHeaders)));
   }
 
   private static Map<String, Object> message(StreamName name, Entry entry, boolean withHeaders) {

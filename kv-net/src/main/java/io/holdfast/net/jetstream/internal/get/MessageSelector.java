@@ -2,13 +2,19 @@ package io.holdfast.net.jetstream.internal.get;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
+import io.holdfast.net.connection.Reply;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
 import io.holdfast.net.jetstream.internal.wire.Revisions;
+import io.holdfast.net.jetstream.internal.wire.ScanView;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.jetstream.internal.wire.Timestamps;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.protocol.Subjects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +49,32 @@ record MessageSelector(
     return (sequence > 0 && (last || time)) || (time && last) || (last && !nextBySubject.isEmpty());
   }
 
-  /** Returns the selected entry, or null. A wildcard in {@code lastBySubject} scans the bucket. */
-  @Nullable Entry find(StreamName stream, BucketView bucket) {
+  /** Finds the selected entry: at once, or on {@code scans} if that could take long. */
+  CompletableFuture<Optional<Entry>> find(
+      StreamName stream, BucketView bucket, Reply reply, Executor scans) {
+    if (isQuick(stream, bucket)) {
+      return CompletableFuture.completedFuture(Optional.ofNullable(find(stream, bucket)));
+    }
+    var view = new ScanView(bucket, reply);
+    return reply
+        .scan(
+            () ->
+                CompletableFuture.supplyAsync(() -> Optional.ofNullable(find(stream, view)), scans))
+        .toCompletableFuture();
+  }
+
+  /** Returns whether {@link #find(StreamName, BucketView)} may run on an event loop. */
+  private boolean isQuick(StreamName stream, BucketView bucket) {
+    String subject = lastBySubject.isEmpty() ? nextBySubject : lastBySubject;
+    String filter =
+        subject.isEmpty() || Subjects.isLiteral(subject) ? null : stream.keyFilter(subject);
+    return filter == null
+        || (lastBySubject.isEmpty() && filter.equals(">"))
+        || bucket.isShortScan(sequence, KeyFilter.of(filter));
+  }
+
+  /** Returns the selected entry, or null. A wildcard can scan the bucket. */
+  private @Nullable Entry find(StreamName stream, BucketView bucket) {
     if (!lastBySubject.isEmpty()) {
       String filter = stream.keyFilter(lastBySubject);
       return filter == null ? null : newest(bucket, filter);

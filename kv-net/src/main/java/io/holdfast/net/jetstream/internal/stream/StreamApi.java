@@ -16,6 +16,7 @@ import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.Pagination;
 import io.holdfast.net.jetstream.internal.wire.RefusalMapper;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
+import io.holdfast.net.jetstream.internal.wire.ScanView;
 import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.jetstream.internal.wire.Timestamps;
@@ -96,7 +97,7 @@ public final class StreamApi {
   }
 
   private void advise(StreamName name, String event, String action) {
-    router.send(
+    router.broadcast(
         Message.of(
             "$JS.EVENT.ADVISORY.STREAM." + event + "." + name.stream(),
             JsonBody.of(
@@ -184,7 +185,8 @@ public final class StreamApi {
     }
     return reads
         .bucket(name, bucket -> bucket)
-        .thenApplyAsync(bucket -> detailed(name, bucket, body, filter), scans);
+        .thenApplyAsync(
+            bucket -> detailed(name, new ScanView(bucket, request.reply()), body, filter), scans);
   }
 
   private Map<String, Object> detailed(

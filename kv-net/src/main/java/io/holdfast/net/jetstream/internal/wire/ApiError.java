@@ -7,6 +7,7 @@ import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.net.json.WireText;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,9 +36,7 @@ public final class ApiError extends RuntimeException {
 
   /** Truncates the description, which may quote long client input. */
   private static String bounded(String description) {
-    return description.length() > MAX_DESCRIPTION
-        ? description.substring(0, MAX_DESCRIPTION) + "…"
-        : description;
+    return Excerpt.of(description, MAX_DESCRIPTION);
   }
 
   public int code() {

@@ -49,7 +49,11 @@ public final class RequestBody {
       JsonLocation at = e.getLocation();
       throw ApiError.invalidJson(
           at == null
-              ? "the body exceeds the nesting or size limits"
+              ? "the body exceeds %s levels of nesting, %s digits in a number or %s characters in a name"
+                  .formatted(
+                      MAX_DEPTH,
+                      StreamReadConstraints.DEFAULT_MAX_NUM_LEN,
+                      StreamReadConstraints.DEFAULT_MAX_NAME_LEN)
               : "not a JSON object at line " + at.getLineNr() + ", column " + at.getColumnNr());
     } catch (IOException e) {
       throw ApiError.invalidJson("not a JSON object");

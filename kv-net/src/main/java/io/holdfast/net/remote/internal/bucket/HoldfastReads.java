@@ -1,11 +1,13 @@
 package io.holdfast.net.remote.internal.bucket;
 
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.RangeResult;
+import io.holdfast.kv.internal.SimilarKeys;
 import io.holdfast.net.extension.EntriesReply;
 import io.holdfast.net.extension.ErrorCode;
 import io.holdfast.net.extension.ExtensionSubject;
@@ -14,6 +16,8 @@ import io.holdfast.net.extension.GetRequest;
 import io.holdfast.net.extension.ListRequest;
 import io.holdfast.net.extension.internal.RangeJson;
 import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.remote.internal.connection.SeenRevisions;
+import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.CallSender;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Reads through the Holdfast extension, in one round trip and with full entry metadata. Listings
@@ -32,9 +37,11 @@ import java.util.concurrent.CompletionStage;
  */
 public final class HoldfastReads implements Reads {
   private final CallSender requester;
+  private final Transport transport;
   private final ConsumerListing consumers;
 
-  public HoldfastReads(CallSender requester, ConsumerListing consumers) {
+  public HoldfastReads(CallSender requester, Transport transport, ConsumerListing consumers) {
+    this.transport = transport;
     this.requester = requester;
     this.consumers = consumers;
   }
@@ -52,37 +59,42 @@ public final class HoldfastReads implements Reads {
 
   private CompletionStage<Optional<Entry>> get(String bucket, GetRequest request) {
     var message = new Outgoing(ExtensionSubject.of(Verb.GET, bucket), request.toBody());
+    SeenRevisions seen = transport.seen();
     return requester
         .send(Call.read("get " + Target.key(bucket, request.key()), message))
         .thenApply(
-            reply ->
-                EntriesReply.read(StreamClient.result(reply, bucket), bucket).entries().stream()
-                    .findFirst());
+            reply -> {
+              var found = EntriesReply.read(StreamClient.result(reply, bucket), bucket);
+              seen.saw(bucket, found.incarnation(), found.revision());
+              return found.entries().stream().findFirst();
+            });
   }
 
   @Override
   public CompletionStage<Listing<Entry>> list(String bucket, List<String> filters, boolean values) {
-    return list(bucket, new ListRequest(filters, values, false))
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? CompletableFuture.completedFuture(found.get())
-                    : consumers.list(bucket, filters, values));
+    var request = new ListRequest(filters, values, false);
+    return list(bucket, filters, request.toBody(), () -> consumers.list(bucket, filters, values));
+  }
+
+  @Override
+  public CompletionStage<Listing<Entry>> similar(String bucket, SimilarKeys similar) {
+    List<String> all = List.of(">");
+    Bytes body = ListRequest.toBody(similar);
+    return body.length() > transport.maxPayload()
+        ? list(bucket, all, true)
+        : list(bucket, all, body, () -> consumers.list(bucket, all, true));
   }
 
   @Override
   public CompletionStage<Listing<Entry>> history(String bucket, String key) {
-    return list(bucket, new ListRequest(List.of(key), true, true))
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? CompletableFuture.completedFuture(found.get())
-                    : consumers.history(bucket, key));
+    var request = new ListRequest(List.of(key), true, true);
+    return list(bucket, request.filters(), request.toBody(), () -> consumers.history(bucket, key));
   }
 
   @Override
   public CompletionStage<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
     var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), ListRequest.toBody(ranges));
+    SeenRevisions seen = transport.seen();
     return requester
         .send(Call.read("read ranges of bucket '" + bucket + "'", message))
         .thenCompose(
@@ -92,7 +104,7 @@ public final class HoldfastReads implements Reads {
               }
               JsonFields fields = StreamClient.result(reply, bucket);
               return CompletableFuture.completedFuture(
-                  RangeJson.results(fields, listing(fields, bucket), ranges));
+                  RangeJson.results(fields, listing(fields, bucket, seen), ranges));
             });
   }
 
@@ -100,6 +112,7 @@ public final class HoldfastReads implements Reads {
   public CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
     var message =
         new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), ListRequest.toDigestBody(filters));
+    SeenRevisions seen = transport.seen();
     return requester
         .send(
             Call.read(
@@ -114,7 +127,7 @@ public final class HoldfastReads implements Reads {
               return CompletableFuture.completedFuture(
                   fields.has("digest")
                       ? new ListingDigest(fields.number("digest"), fields.number("revision"))
-                      : ListingDigest.of(listing(fields, bucket)));
+                      : ListingDigest.of(listing(fields, bucket, seen)));
             });
   }
 
@@ -125,23 +138,31 @@ public final class HoldfastReads implements Reads {
         .isPresent();
   }
 
-  private static Listing<Entry> listing(JsonFields reply, String bucket) {
+  private static Listing<Entry> listing(JsonFields reply, String bucket, SeenRevisions seen) {
     var entries = EntriesReply.read(reply, bucket);
+    // An empty listing can name the incarnation of a bucket that was recreated just after it.
+    if (!entries.entries().isEmpty()) {
+      seen.saw(bucket, entries.incarnation(), entries.revision());
+    }
     return new Listing<>(entries.entries(), entries.revision());
   }
 
-  /** Completes with an empty result if the listing does not fit into one reply. */
-  private CompletionStage<Optional<Listing<Entry>>> list(String bucket, ListRequest request) {
-    var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), request.toBody());
+  /** Uses {@code streamed} if the listing does not fit into one reply. */
+  private CompletionStage<Listing<Entry>> list(
+      String bucket,
+      List<String> filters,
+      Bytes body,
+      Supplier<CompletionStage<Listing<Entry>>> streamed) {
+    var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), body);
+    SeenRevisions seen = transport.seen();
     return requester
         .send(
-            Call.read(
-                "list " + String.join(",", request.filters()) + " of bucket '" + bucket + "'",
-                message))
-        .thenApply(
+            Call.read("list " + String.join(",", filters) + " of bucket '" + bucket + "'", message))
+        .thenCompose(
             reply ->
                 isTooLarge(reply)
-                    ? Optional.empty()
-                    : Optional.of(listing(StreamClient.result(reply, bucket), bucket)));
+                    ? streamed.get()
+                    : CompletableFuture.completedFuture(
+                        listing(StreamClient.result(reply, bucket), bucket, seen)));
   }
 }

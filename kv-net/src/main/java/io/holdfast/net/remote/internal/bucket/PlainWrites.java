@@ -6,6 +6,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
@@ -85,6 +86,18 @@ public final class PlainWrites implements Writes {
     }
     return publish(
         bucket, operation, expectation instanceof Condition.KeyAt at ? at.revision() : -1);
+  }
+
+  @Override
+  public CompletionStage<LeaseKeeper.Result> keepAlive(
+      String bucket, List<LeaseKeeper.Renewal> renewals, boolean urgent) {
+    return CompletableFuture.failedFuture(
+        new InvalidArgumentException("NATS has no keep-alives: renew the lease with an update"));
+  }
+
+  @Override
+  public boolean mayFailOver() {
+    return true;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.RangeResult;
+import io.holdfast.kv.internal.SimilarKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,11 @@ public interface Reads {
 
   /** Lists the current entries of matching keys, in revision order. */
   CompletionStage<Listing<Entry>> list(String bucket, List<String> filters, boolean values);
+
+  /** Lists the current entries of similar keys, or else all. */
+  default CompletionStage<Listing<Entry>> similar(String bucket, SimilarKeys similar) {
+    return list(bucket, List.of(">"), true);
+  }
 
   /** Reads a key's retained entries, oldest first. */
   CompletionStage<Listing<Entry>> history(String bucket, String key);

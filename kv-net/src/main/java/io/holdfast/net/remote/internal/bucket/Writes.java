@@ -1,8 +1,10 @@
 package io.holdfast.net.remote.internal.bucket;
 
 import io.holdfast.kv.Condition;
+import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -18,4 +20,11 @@ public interface Writes {
 
   /** Commits a transaction. */
   CompletionStage<Transaction.Result> commit(String bucket, Transaction transaction);
+
+  /** See {@link LeaseKeeper#keepAlive}. */
+  CompletionStage<LeaseKeeper.Result> keepAlive(
+      String bucket, List<LeaseKeeper.Renewal> renewals, boolean urgent);
+
+  /** See {@link LeaseKeeper#mayFailOver}. */
+  boolean mayFailOver();
 }

@@ -14,7 +14,9 @@ final class AttemptFailedException extends IOException {
     /** The client did not log in, because it could not verify the server. */
     UNTRUSTED_SERVER,
     /** The server did not accept the client's certificate, or the lack of one. */
-    REJECTED_CLIENT
+    REJECTED_CLIENT,
+    /** The client logged in, but {@link StoreGuard} does not accept the server. */
+    WRONG_STORE
   }
 
   private final Kind kind;
@@ -30,6 +32,8 @@ final class AttemptFailedException extends IOException {
 
   /** Returns whether one side rejected the other, so that a retry is unlikely to help. */
   boolean isRefusal() {
-    return kind == Kind.UNTRUSTED_SERVER || kind == Kind.REJECTED_CLIENT;
+    return kind == Kind.UNTRUSTED_SERVER
+        || kind == Kind.REJECTED_CLIENT
+        || kind == Kind.WRONG_STORE;
   }
 }

@@ -4,6 +4,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.holdfast.net.remote.RemoteOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -28,9 +29,11 @@ public record ConnectionSettings(
    * Returns the jittered exponential backoff for request retries and watch restarts, in
    * milliseconds.
    */
-  public static IntervalFunction backoff(RemoteOptions options) {
+  public static IntervalFunction backoff(RemoteOptions options, RandomGenerator random) {
     long first = Math.max(10, options.firstBackoff().toMillis());
     long longest = Math.max(first + 1, options.longestBackoff().toMillis());
-    return IntervalFunction.ofExponentialRandomBackoff(first, BACKOFF_GROWTH, JITTER, longest);
+    IntervalFunction base = IntervalFunction.ofExponentialBackoff(first, BACKOFF_GROWTH, longest);
+    return retry ->
+        Math.min(longest, (long) (base.apply(retry) * random.nextDouble(1 - JITTER, 1 + JITTER)));
   }
 }

@@ -12,9 +12,11 @@ import io.holdfast.net.json.MalformedJsonException;
  * @param name the cluster's name, or empty for a single server and for the first version
  * @param id identifies a Holdfast cluster, or empty if the server does not send it
  * @param hasPeers whether the server advertises other nodes
+ * @param evictsSpares whether the server closes spare connections to make room for others
  */
-record ServerIdentity(boolean holdfast, String name, String id, boolean hasPeers) {
-  static final ServerIdentity UNKNOWN = new ServerIdentity(false, "", "", false);
+record ServerIdentity(
+    boolean holdfast, String name, String id, boolean hasPeers, boolean evictsSpares) {
+  static final ServerIdentity UNKNOWN = new ServerIdentity(false, "", "", false, false);
 
   /** Reads an {@code INFO} line. */
   static ServerIdentity of(String greeting) {
@@ -24,7 +26,8 @@ record ServerIdentity(boolean holdfast, String name, String id, boolean hasPeers
           info.has("holdfast"),
           info.textOrEmpty("cluster"),
           info.objectOrEmpty("holdfast").textOrEmpty("cluster_id"),
-          info.has("connect_urls"));
+          info.has("connect_urls"),
+          info.objectOrEmpty("holdfast").flag("spares"));
     } catch (MalformedJsonException notNats) {
       return UNKNOWN;
     }

@@ -6,7 +6,7 @@ import io.holdfast.net.extension.InfoReply;
  * Identifies the store behind a server. Immutable.
  *
  * @param cluster the cluster's ID, {@link InfoReply#STANDALONE}, or empty if unknown
- * @param directory the data directory's ID; empty in memory, and before version 0.9.0
+ * @param directory the data directory's ID; empty in memory and on NATS
  */
 record StoreId(String cluster, String directory) {
   static final StoreId UNKNOWN = new StoreId("", "");
@@ -16,19 +16,24 @@ record StoreId(String cluster, String directory) {
     return !cluster.isEmpty();
   }
 
-  /** Returns whether these are certainly two stores. */
+  /** Returns whether the store outlives its server's process, and can be recognized. */
+  boolean isDurable() {
+    return isKnown() && !directory.isEmpty();
+  }
+
+  /** Returns whether {@code restore} or {@code recover} has made it, so that its tokens are new. */
+  boolean isRestored() {
+    return directory.startsWith("restored-") || directory.startsWith("recovered-");
+  }
+
+  /** Returns whether these are two durable stores. */
   boolean differsFrom(StoreId other) {
-    if (!isKnown()
-        || !other.isKnown()
-        || cluster.equals(NATS.cluster)
-        || other.cluster.equals(NATS.cluster)) {
+    if (!isDurable() || !other.isDurable()) {
       return false;
     }
     // A standalone server keeps its directory's ID when it becomes a cluster.
     if (isStandalone() || other.isStandalone()) {
-      return !directory.isEmpty()
-          && !other.directory.isEmpty()
-          && !directory.equals(other.directory);
+      return !directory.equals(other.directory);
     }
     // Clusters that were founded on the same addresses have the same directory ID.
     return !cluster.equals(other.cluster);
@@ -49,6 +54,9 @@ record StoreId(String cluster, String directory) {
   }
 
   String describe() {
+    if (!isDurable()) {
+      return equals(NATS) ? "a NATS store" : "a store in memory";
+    }
     return isStandalone() ? "standalone store " + directory : "cluster " + cluster;
   }
 }

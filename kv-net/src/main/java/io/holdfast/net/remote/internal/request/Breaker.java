@@ -22,6 +22,7 @@ final class Breaker {
   private final Scheduler scheduler;
   private volatile CircuitBreaker current;
   private volatile boolean damaged;
+  private volatile long failedNanos;
 
   /** When the last trial call began. Guarded by this object. */
   private long probeNanos;
@@ -98,6 +99,7 @@ final class Breaker {
       if (failure == null) {
         current.onSuccess(nanos, TimeUnit.NANOSECONDS);
       } else {
+        failedNanos = scheduler.clock().nanos();
         current.onError(nanos, TimeUnit.NANOSECONDS, failure);
       }
     } catch (Error e) {
@@ -106,7 +108,9 @@ final class Breaker {
     }
   }
 
+  /** Resilience4j leaves its open state only at the next call, which may be hours away. */
   boolean isOpen() {
-    return current.getState() == CircuitBreaker.State.OPEN;
+    return current.getState() == CircuitBreaker.State.OPEN
+        && scheduler.clock().nanos() - failedNanos < options.breaker().openFor().toNanos();
   }
 }

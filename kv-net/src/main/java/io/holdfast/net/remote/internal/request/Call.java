@@ -102,11 +102,6 @@ public record Call(
     /** The request is idempotent or deduplicated by the server. */
     IDEMPOTENT,
     /**
-     * Like {@link #IDEMPOTENT}, but the server always answers. The request is sent again only after
-     * an error or on a new connection, because a copy would just lengthen the server's queue.
-     */
-    ALWAYS_ANSWERED,
-    /**
      * The request could be applied twice, so it is retried only if no earlier attempt can have
      * taken effect.
      */

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * renewed. A lease is no longer in use one TTL after its last renewal. Lock-free.
  */
 final class FailoverLimit {
-  private record Shortest(Duration limit, long probeAfterNanos, long untilNanos) {
+  private record Shortest(Duration limit, long earliestOverdueNanos, long untilNanos) {
     Shortest(Duration limit, long untilNanos) {
-      this(limit, FailoverTiming.probeAfter(limit).toNanos(), untilNanos);
+      this(limit, FailoverTiming.overdueAfter(limit, Duration.ZERO).toNanos(), untilNanos);
     }
   }
 
@@ -34,20 +34,22 @@ final class FailoverLimit {
   void renewing(Duration ttl) {
     long now = clock.nanos();
     Duration limit = FailoverTiming.limit(options, ttl);
-    if (limit.compareTo(none.limit()) < 0) {
-      var renewed = new Shortest(limit, now + ttl.toNanos());
-      shortest.updateAndGet(
-          old -> now - old.untilNanos() > 0 || limit.compareTo(old.limit()) <= 0 ? renewed : old);
-    }
+    var renewed = new Shortest(limit, now + ttl.toNanos());
+    shortest.updateAndGet(
+        old -> now - old.untilNanos() > 0 || limit.compareTo(old.limit()) <= 0 ? renewed : old);
+  }
+
+  boolean hasLeases() {
+    return !current().equals(none);
   }
 
   Duration get() {
     return current().limit();
   }
 
-  /** Returns how long a call waits before the server is probed. */
-  long probeAfterNanos() {
-    return current().probeAfterNanos();
+  /** Returns after what time a call is overdue if the servers are prompt. */
+  long earliestOverdueNanos() {
+    return current().earliestOverdueNanos();
   }
 
   private Shortest current() {

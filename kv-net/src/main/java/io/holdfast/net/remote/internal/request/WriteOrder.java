@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteOrder implements Executor {
   private final Mailbox mailbox;
-  private final Set<PendingCall> unfinished = new LinkedHashSet<>();
+  private final Set<OrderedWrite> unfinished = new LinkedHashSet<>();
 
   /** The request number of the chain's last write. */
   private long last;
@@ -38,7 +38,7 @@ final class WriteOrder implements Executor {
   }
 
   /** Sends a new write, unless an earlier one must be sent again first. */
-  void add(PendingCall write) {
+  void add(OrderedWrite write) {
     unfinished.add(write);
     if (unfinished.size() == 1) {
       startChain();
@@ -48,7 +48,7 @@ final class WriteOrder implements Executor {
   }
 
   /** Removes a finished write. */
-  void remove(PendingCall write) {
+  void remove(OrderedWrite write) {
     boolean wasOldest = isOldest(write);
     unfinished.remove(write);
     if (wasOldest && !unfinished.isEmpty()) {
@@ -63,7 +63,7 @@ final class WriteOrder implements Executor {
     }
   }
 
-  boolean isOldest(PendingCall write) {
+  boolean isOldest(OrderedWrite write) {
     return !unfinished.isEmpty() && unfinished.iterator().next().equals(write);
   }
 
@@ -89,7 +89,7 @@ final class WriteOrder implements Executor {
     List.copyOf(unfinished).forEach(this::append);
   }
 
-  private void append(PendingCall write) {
+  private void append(OrderedWrite write) {
     if (broken) {
       write.awaitNextChain(cause);
     } else {

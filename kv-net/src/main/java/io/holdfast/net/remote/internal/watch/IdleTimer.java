@@ -29,10 +29,6 @@ final class IdleTimer {
     lastActiveNanos = scheduler.clock().nanos();
   }
 
-  long lastActiveNanos() {
-    return lastActiveNanos;
-  }
-
   /** Starts the timer, which fires at most once. */
   void start() {
     stop();

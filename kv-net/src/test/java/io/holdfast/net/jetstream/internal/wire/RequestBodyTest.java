@@ -24,4 +24,11 @@ class RequestBodyTest {
     var refused = assertThrows(ApiError.class, () -> RequestBody.parse(Bytes.utf8("[1]")));
     assertEquals(10025, refused.errCode());
   }
+
+  @Test
+  void shouldNameTheLimitOfADeepBody() {
+    Bytes deep = Bytes.utf8("{\"a\":".repeat(65) + "1" + "}".repeat(65));
+    String error = assertThrows(ApiError.class, () -> RequestBody.parse(deep)).getMessage();
+    assertTrue(error.contains("64 levels of nesting"), error);
+  }
 }

@@ -75,7 +75,6 @@ class RequestIdTest {
             call -> CompletableFuture.failedFuture(failure),
             new FakeTransport(),
             numbers,
-            new RollbackDetector(),
             Duration.ofSeconds(5));
     var unused = writes.write("B", Operation.Put.of("k", Bytes.wrap(new byte[bytes])), null);
   }

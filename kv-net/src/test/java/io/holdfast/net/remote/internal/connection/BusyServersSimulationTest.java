@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.remote.RemoteOptions;
-import io.holdfast.net.remote.internal.connection.SimulatedServers.Link;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.Connection;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.Kind;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
@@ -19,13 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A thousand clients with default options on three servers of finite capacity. Each renews a lease,
- * and writes about a second after its last write has ended.
+ * A thousand clients with default options on three servers of finite capacity. Each renews a lease
+ * by a write, which leaves less time than a keep-alive, and writes about a second after its last
+ * write has ended.
  */
 @Tag("G33")
 @Tag("extended")
@@ -55,18 +56,19 @@ class BusyServersSimulationTest {
     final List<Service> services = new ArrayList<>();
     int calls;
 
-    /** Connects all clients to n1, as to a leader. */
-    Fleet(long seed) {
+    /** Connects all clients, which then follow n1 as the leader. */
+    Fleet(long seed, Kind kind) {
       this.seed = seed;
       this.scheduler = new VirtualScheduler(seed);
       this.random = new Random(seed * 0x9E3779B97F4A7C15L);
       this.servers = new SimulatedServers(scheduler, random);
-      List.of("n2", "n3").forEach(host -> servers.set(host, State.DOWN));
+      servers.kind = kind;
+      servers.leader = "n1";
       for (int i = 0; i < CLIENTS; i++) {
         services.add(new Service());
+        scheduler.advance(ofMillis(1));
       }
-      scheduler.advance(ofSeconds(5));
-      List.of("n2", "n3").forEach(host -> servers.set(host, State.HEALTHY));
+      scheduler.advance(ofSeconds(10));
     }
 
     /** Reduces the capacity gradually, as a growing load would. */
@@ -79,11 +81,11 @@ class BusyServersSimulationTest {
 
     /** Returns the number of connections that servers accept within 20 s, and checks the leases. */
     long observe() {
-      servers.links.removeIf(Link::isClosed);
-      int before = servers.links.size();
+      servers.connections.removeIf(Connection::isClosed);
+      int before = servers.connections.size();
       scheduler.advance(ofSeconds(20));
       assertNoLeaseLost();
-      return servers.links.stream().skip(before).filter(Link::isAccepted).count();
+      return servers.connections.stream().skip(before).filter(each -> each.accepted).count();
     }
 
     void assertNoLeaseLost() {
@@ -92,12 +94,18 @@ class BusyServersSimulationTest {
 
     private final class Service {
       final SimulatedClient client = new SimulatedClient(OPTIONS, servers, scheduler, random);
-      Duration deadline = SAFE;
+      Duration deadline = scheduler.elapsed().plus(SAFE);
 
       Service() {
-        var unused = client.failover.start();
-        scheduler.schedule(ofMillis(200 + random.nextInt(3333)), this::renew);
-        writeLater();
+        var unused =
+            client
+                .pool
+                .start(StoreId.UNKNOWN)
+                .thenRun(
+                    () -> {
+                      scheduler.schedule(ofMillis(random.nextInt(3333)), this::renew);
+                      writeLater();
+                    });
       }
 
       boolean hasLost() {
@@ -131,41 +139,42 @@ class BusyServersSimulationTest {
     }
   }
 
-  @Test
-  void shouldSendEachWriteOnceAndStayConnectedWhileAllServersAreSlow() {
+  @ParameterizedTest
+  @CsvSource({"3400, 0", "2600, 5"})
+  void shouldHardlyRepeatAWriteAndStayConnectedWhileAllServersAreSlow(
+      int stepsPerSecond, int percent) {
     for (long seed : Seeds.range(SEEDS).toArray()) {
-      var fleet = new Fleet(seed);
-      fleet.slowDownTo(3400);
+      var fleet = new Fleet(seed, Kind.CURRENT);
+      fleet.slowDownTo(stepsPerSecond);
 
       assertEquals(0, fleet.observe(), "connections with seed " + seed);
-      assertEquals(fleet.calls, fleet.servers.writes, "writes with seed " + seed);
+      int copies = fleet.servers.writes - fleet.calls;
+      assertTrue(
+          copies <= fleet.calls * percent / 100,
+          copies + " copies of " + fleet.calls + " calls with seed " + seed);
     }
   }
 
-  @Test
-  void shouldKeepAllLeasesWhileAnswersTakeOverASecond() {
-    for (long seed : Seeds.range(SEEDS).toArray()) {
-      var fleet = new Fleet(seed);
-      fleet.slowDownTo(3200);
-
-      fleet.scheduler.advance(ofSeconds(20));
-
-      fleet.assertNoLeaseLost();
-    }
-  }
-
+  /** A hung node still accepts the attempts to reopen its links. */
   @ParameterizedTest
-  @CsvSource({"DOWN, 3600", "HUNG, 4000"})
-  void shouldKeepAllLeasesWhenABusyServerFails(State fault, int stepsPerSecond) {
+  @CsvSource({
+    "CURRENT, DOWN, 3600, 0",
+    "CURRENT, HUNG, 4000, 2",
+    "RELEASE_0_12, DOWN, 4500, 3",
+    "RELEASE_0_12, HUNG, 6000, 4"
+  })
+  void shouldKeepAllLeasesWhenABusyLeaderFails(
+      Kind kind, State fault, int stepsPerSecond, int connectionsEach) {
     for (long seed : Seeds.range(SEEDS).toArray()) {
-      var fleet = new Fleet(seed);
+      var fleet = new Fleet(seed, kind);
       fleet.slowDownTo(stepsPerSecond);
       fleet.servers.set("n1", fault);
 
       long connections = fleet.observe();
 
-      // The jitter of retries is not seeded, so the count varies by a tenth between runs.
-      assertTrue(connections <= 4 * CLIENTS, connections + " connections with seed " + seed);
+      assertTrue(
+          connections <= (long) connectionsEach * CLIENTS,
+          connections + " connections with seed " + seed);
     }
   }
 }

@@ -4,18 +4,20 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.FakeTransport;
 import io.holdfast.net.remote.ForwardingTransport;
 import io.holdfast.net.remote.RemoteOptions;
-import io.holdfast.net.remote.internal.connection.SimulatedServers.Link;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.Connection;
 import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
 /** The real failover and retry logic of one client, connected as by the real transport. */
 final class SimulatedClient {
-  final Failover<Link> failover;
+  final LinkPool<Connection> pool;
   final Requester requester;
+
+  /** How often calls have changed their connection. */
+  int moves;
 
   SimulatedClient(
       RemoteOptions options, SimulatedServers servers, Scheduler scheduler, Random random) {
@@ -28,17 +30,33 @@ final class SimulatedClient {
             Optional.empty(),
             false,
             false);
-    this.failover = new Failover<>(settings, servers, scheduler, random, this::reconnected);
+    this.pool = new LinkPool<>(settings, servers, scheduler, random, new Events());
     this.requester =
-        new Requester(new SimulatedTransport(), scheduler, options, RemoteListener.NONE);
+        new Requester(new SimulatedTransport(), scheduler, options, RemoteListener.NONE, random);
   }
 
-  Link current() {
-    return Objects.requireNonNull(failover.current());
+  Connection current() {
+    return pool.inUse().calls();
   }
 
-  private void reconnected() {
-    requester.reconnected();
+  boolean isConnected() {
+    return pool.inUse().connected();
+  }
+
+  private final class Events implements Transport.Listener {
+    @Override
+    public void reconnected() {
+      moves++;
+      requester.reconnected();
+    }
+
+    @Override
+    public void linksChanged() {
+      requester.linksChanged();
+    }
+
+    @Override
+    public void serverError(String text) {}
   }
 
   private final class SimulatedTransport extends ForwardingTransport {
@@ -53,22 +71,27 @@ final class SimulatedClient {
 
     @Override
     public boolean connected() {
-      return failover.isConnected();
+      return isConnected();
     }
 
     @Override
     public void checkServer(Overdue overdue) {
-      failover.onOverdue(overdue);
+      pool.onOverdue(overdue);
     }
 
     @Override
-    public void answered(long tookNanos) {
-      failover.slowness().answered(tookNanos);
+    public void writeTimedOut() {
+      pool.onWriteTimedOut();
     }
 
     @Override
-    public boolean isSlow() {
-      return failover.slowness().isSlow();
+    public boolean awaitsLeader() {
+      return pool.inUse().awaitsLeader();
+    }
+
+    @Override
+    public ServerKind serverKind() {
+      return current().identity().holdfast() ? ServerKind.HOLDFAST : ServerKind.NATS_CLUSTER;
     }
   }
 }

@@ -16,17 +16,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The servers {@code n1} to {@code n3} in virtual time. The host {@code balancer} connects to each
- * in turn, the name {@code all} resolves to all three, and any other host drops its packets.
+ * The servers {@code n1}, {@code n2} and so on, in virtual time. The host {@code balancer} connects
+ * to each in turn, the name {@code all} resolves to all of them, and any other host drops its
+ * packets.
  *
- * <p>Each server works off one queue in steps of {@link #stepTime}. A write takes four steps on
- * every server, a probe or a greeting one step, and a login two. Work for a closed connection
- * counts too.
+ * <p>Each server works off one queue in steps of {@link #stepTime}. A write takes four steps on its
+ * server and on the leader, and two on the others. A ping, a probe or a greeting takes one step,
+ * and a login two. Work for a closed connection counts too.
  */
-final class SimulatedServers implements ServerConnection.Factory<SimulatedServers.Link> {
+final class SimulatedServers implements ServerConnection.Factory<SimulatedServers.Connection> {
   /** How a server behaves. */
   enum State {
     HEALTHY,
@@ -34,22 +36,32 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     HUNG,
     /** Refuses connections. */
     DOWN,
-    /** Reports that it is unready, and holds writes. */
+    /** Holds writes, and reports after a while that it is unready. */
     ISOLATED,
     /** Reports that it is ready, but holds writes, as an isolated NATS server does. */
     STUCK
   }
 
-  private static final List<String> HOSTS = List.of("n1", "n2", "n3");
+  enum Kind {
+    CURRENT,
+    /** Keeps no spare connections, and answers a health request at once. */
+    RELEASE_0_12,
+    NATS
+  }
+
   private static final Incoming COMMITTED = Incoming.of(Bytes.utf8("{\"committed\":true}"));
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  final List<Link> links = new ArrayList<>();
+  final List<Connection> connections = new ArrayList<>();
   final Map<String, String> clusters = new HashMap<>();
-  List<String> advertised = List.of("n1:4222", "n2:4222", "n3:4222");
+  List<String> hosts = List.of();
+  List<String> advertised = List.of();
+  Kind kind = Kind.CURRENT;
   Duration writeTime = Duration.ZERO;
+  Duration roundTrip = Duration.ZERO;
 
-  /** The host that the servers name as their leader, or empty. */
+  /** The leader's host, whose failure causes an election, or empty for nodes without a leader. */
   String leader = "";
 
   /** How long the handshake and login take after an immediate greeting. */
@@ -61,48 +73,95 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** Answers the lookups of the name {@code kv}. */
   Supplier<CompletionStage<List<String>>> lookUp = CompletableFuture::new;
 
-  /** Whether a hung server still sends its greeting. */
-  boolean greetsWhileHung;
+  /** The cluster's ID in the greeting, or empty. */
+  String clusterId = "";
 
-  /** Whether the servers identify themselves as NATS. */
-  boolean nats;
-
-  ServerIdentity identity = ServerIdentity.UNKNOWN;
-
+  boolean refusesSpares;
   int writes;
   int probes;
+  int pings;
 
-  private final Map<String, Long> busyUntilNanos = new HashMap<>();
   private final VirtualScheduler scheduler;
   private final Random random;
+  private final Map<String, Long> busyUntilNanos = new HashMap<>();
   private final Map<String, State> states = new HashMap<>();
+  private final Map<String, Duration> changed = new HashMap<>();
+  private final List<Runnable> blocked = new ArrayList<>();
+  private final IOException closure = new IOException("closed");
+  private boolean electing;
   private int balanced;
 
   SimulatedServers(VirtualScheduler scheduler, Random random) {
     this.scheduler = scheduler;
     this.random = random;
-    HOSTS.forEach(host -> states.put(host, State.HEALTHY));
+    setNodes(3);
+  }
+
+  void setNodes(int count) {
+    hosts = IntStream.rangeClosed(1, count).mapToObj(n -> "n" + n).toList();
+    advertised = hosts.stream().map(host -> host + ":4222").toList();
+    hosts.forEach(host -> set(host, State.HEALTHY));
   }
 
   void set(String host, State state) {
     states.put(host, state);
+    changed.put(host, scheduler.elapsed());
     if (state == State.DOWN) {
-      openLinks().filter(link -> link.host.equals(host)).toList().forEach(Link::abort);
+      open().filter(each -> each.host.equals(host)).toList().forEach(Connection::abort);
     }
+    wakeBlocked();
+    if (host.equals(leader) && state != State.HEALTHY && state != State.STUCK) {
+      electing = true;
+      scheduler.schedule(ELECTION_TIMEOUT.plusMillis(random.nextInt(250)), this::elect);
+    }
+  }
+
+  private void wakeBlocked() {
+    blocked.forEach(scheduler::execute);
+    blocked.clear();
+  }
+
+  void setAll(State state) {
+    hosts.forEach(host -> set(host, state));
+  }
+
+  /** The votes wait in the successor's queue like everything else. */
+  private void elect() {
+    List<String> healthy =
+        hosts.stream().filter(host -> states.get(host) == State.HEALTHY).toList();
+    String next = healthy.contains(leader) ? leader : healthy.get(random.nextInt(healthy.size()));
+    scheduler.schedule(
+        enqueue(next, 2),
+        () -> {
+          electing = false;
+          leader = next;
+          wakeBlocked();
+          advertise();
+        });
   }
 
   /** Drops the packets of all present connections. */
   void forgetConnections() {
-    links.forEach(link -> link.forgotten = true);
+    connections.forEach(each -> each.forgotten = true);
   }
 
   /** Announces the members to all clients, as after an election. */
   void advertise() {
-    openLinks().toList().forEach(link -> link.onAdvertised.run());
+    open()
+        .filter(each -> each.state() != State.HUNG)
+        .toList()
+        .forEach(each -> each.onAdvertised.run());
   }
 
-  Stream<Link> openLinks() {
-    return links.stream().filter(link -> !link.closed);
+  Stream<Connection> open() {
+    return connections.stream().filter(each -> !each.closed);
+  }
+
+  /** Every cluster but the usual one and {@code unrelated} is a restore. */
+  private StoreId storeAt(String host) {
+    String cluster = clusters.getOrDefault(host, "ours");
+    boolean restored = !List.of("ours", "unrelated", "").contains(cluster);
+    return new StoreId(cluster, restored ? "restored-" + cluster : "directory");
   }
 
   /** Queues work on a server, and returns the time until it is done. */
@@ -119,20 +178,24 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       return lookUp.get();
     }
     return CompletableFuture.completedFuture(
-        url.host().equals("all") ? HOSTS : List.of(url.host()));
+        url.host().equals("all") ? hosts : List.of(url.host()));
   }
 
   @Override
-  public Link create(Endpoint endpoint) {
+  public Connection create(Endpoint endpoint) {
     String address = endpoint.address();
-    var link = new Link(endpoint, address.equals("balancer") ? HOSTS.get(balanced++ % 3) : address);
-    links.add(link);
-    return link;
+    String host = address.equals("balancer") ? hosts.get(balanced++ % hosts.size()) : address;
+    var connection = new Connection(endpoint, host);
+    connections.add(connection);
+    return connection;
   }
 
   /** One connection. */
-  final class Link implements ServerConnection {
+  final class Connection implements ServerConnection {
     final String host;
+
+    /** Whether the server's machine has accepted the connection. */
+    final boolean accepted;
 
     /** Whether the server keeps sending, whatever becomes of requests. */
     boolean streaming;
@@ -140,16 +203,23 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     /** Whether the client's side has failed without notice. */
     boolean broken;
 
+    /** What the client has last declared. */
+    boolean spare;
+
+    Runnable drain = () -> {};
+
     private final Endpoint endpoint;
+    private final List<CompletableFuture<Boolean>> unanswered = new ArrayList<>();
     private Runnable onClosed = () -> {};
     private Runnable onAdvertised = () -> {};
     private boolean forgotten;
     private boolean closed;
     private long replies;
 
-    Link(Endpoint endpoint, String host) {
+    Connection(Endpoint endpoint, String host) {
       this.endpoint = endpoint;
       this.host = host;
+      this.accepted = states.getOrDefault(host, State.DOWN) != State.DOWN;
     }
 
     boolean isClosed() {
@@ -160,25 +230,43 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       return forgotten ? State.HUNG : states.getOrDefault(host, State.HUNG);
     }
 
-    /** Answers after the network's latency and {@code work}, once {@code able} holds. */
-    private <T> CompletionStage<T> answer(Duration work, BooleanSupplier able, Supplier<T> value) {
-      var reply = new CompletableFuture<T>();
+    private boolean isIsolatedFor(Duration time) {
+      return state() == State.ISOLATED
+          && scheduler.elapsed().minus(changed.get(host)).compareTo(time) >= 0;
+    }
+
+    /** Completes after {@code delay}, once {@code able} holds. */
+    private CompletableFuture<Boolean> when(Duration delay, BooleanSupplier able) {
+      var done = new CompletableFuture<Boolean>();
+      unanswered.removeIf(CompletableFuture::isDone);
+      unanswered.add(done);
       scheduler.schedule(
-          work.plusMillis(1 + random.nextInt(20)),
+          delay,
           new Runnable() {
             @Override
             public void run() {
               if (closed || state() == State.DOWN) {
-                reply.completeExceptionally(new IOException("closed"));
+                done.completeExceptionally(closure);
               } else if (able.getAsBoolean()) {
-                replies++;
-                reply.complete(value.get());
+                done.complete(true);
               } else {
-                scheduler.schedule(POLL, this);
+                blocked.add(this);
               }
             }
           });
-      return reply;
+      return done;
+    }
+
+    /** Completes after the network's latency and the server's work. */
+    private CompletableFuture<Boolean> work(int steps) {
+      Duration time = state() == State.DOWN ? Duration.ZERO : enqueue(host, steps);
+      return when(
+          time.plus(roundTrip).plusMillis(1 + random.nextInt(20)), () -> state() != State.HUNG);
+    }
+
+    private <T> T reply(T value) {
+      replies++;
+      return value;
     }
 
     @Override
@@ -187,48 +275,76 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     }
 
     @Override
-    public CompletionStage<Health> open(Events events) {
+    public CompletionStage<Health> open(Events events, SeenRevisions seen, boolean asSpare) {
       onClosed = events::closed;
       onAdvertised = events::advertised;
-      if (!stepTime.isZero()) {
-        return work(1).thenCompose(greeted -> work(2)).thenCompose(loggedIn -> probe());
-      }
-      if (greetsWhileHung && state() == State.HUNG) {
-        replies++;
-      }
-      if (loginTime.isZero() || (state() != State.HEALTHY && state() != State.ISOLATED)) {
-        return probe();
-      }
-      replies++;
-      return answer(loginTime, () -> true, () -> true).thenCompose(loggedIn -> probe());
-    }
-
-    private CompletionStage<Boolean> work(int steps) {
-      Duration time = state() == State.DOWN ? Duration.ZERO : enqueue(host, steps);
-      return answer(time, () -> state() != State.HUNG, () -> true);
+      drain = events::draining;
+      return work(1)
+          .thenApply(this::reply)
+          .thenCompose(greeted -> when(loginTime, () -> true))
+          .thenCompose(verified -> work(2))
+          .thenCompose(loggedIn -> ask(asSpare, false));
     }
 
     @Override
-    public CompletionStage<Health> probe() {
+    public CompletionStage<Health> probe(boolean asSpare, boolean wait) {
       probes++;
-      return answer(
-          enqueue(host, 1),
-          () -> state() != State.HUNG,
-          () ->
-              new Health(
-                  state() != State.ISOLATED,
-                  leader.isEmpty() || leader.equals(host) ? "" : leader + ":4222",
-                  nats ? StoreId.NATS : new StoreId(clusters.getOrDefault(host, "ours"), "")));
+      return ask(asSpare, wait && kind == Kind.CURRENT);
+    }
+
+    private CompletionStage<Health> ask(boolean asSpare, boolean wait) {
+      spare = asSpare;
+      if (asSpare && refusesSpares) {
+        abort();
+      }
+      return work(1)
+          .thenCompose(read -> wait ? barrier() : CompletableFuture.completedFuture(true))
+          .thenApply(passed -> reply(health()));
+    }
+
+    private CompletionStage<Boolean> barrier() {
+      BooleanSupplier alive = () -> state() != State.HUNG;
+      return when(
+              Duration.ZERO, () -> alive.getAsBoolean() && state() != State.ISOLATED && !electing)
+          .applyToEither(when(BARRIER_TIMEOUT, alive), done -> done);
+    }
+
+    private Health health() {
+      return kind == Kind.NATS
+          ? new Health(true, "", StoreId.NATS, true)
+          : new Health(
+              !isIsolatedFor(ELECTION_TIMEOUT),
+              leader.isEmpty() || leader.equals(host) ? "" : leader + ":4222",
+              storeAt(host),
+              true);
+    }
+
+    @Override
+    public CompletionStage<?> ping() {
+      pings++;
+      return work(1);
     }
 
     @Override
     public CompletionStage<Incoming> request(Outgoing message) {
       writes++;
-      if (!closed && state() == State.HEALTHY) {
-        HOSTS.stream().filter(other -> !other.equals(host)).forEach(other -> enqueue(other, 4));
+      return work(4)
+          .thenCompose(read -> when(writeTime, () -> state() == State.HEALTHY && !electing))
+          .thenCompose(accepted -> when(replicate(), () -> state() == State.HEALTHY))
+          .thenApply(committed -> reply(COMMITTED));
+    }
+
+    /** Returns how long the leader takes, if that is another node. */
+    private Duration replicate() {
+      Duration time = Duration.ZERO;
+      for (String other : hosts) {
+        if (other.equals(leader) && !other.equals(host)) {
+          time = enqueue(other, 4);
+        } else if (!other.equals(host)) {
+          var unused = enqueue(other, 2);
+        }
       }
-      return answer(
-          writeTime.plus(enqueue(host, 4)), () -> state() == State.HEALTHY, () -> COMMITTED);
+      return time;
     }
 
     @Override
@@ -237,8 +353,8 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     }
 
     @Override
-    public boolean isAccepted() {
-      return states.containsKey(host) && state() != State.DOWN;
+    public String serverId() {
+      return host;
     }
 
     @Override
@@ -253,7 +369,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     @Override
     public ServerIdentity identity() {
-      return identity;
+      return new ServerIdentity(kind != Kind.NATS, "ours", clusterId, true, kind == Kind.CURRENT);
     }
 
     @Override
@@ -261,6 +377,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       if (!closed) {
         closed = true;
         onClosed.run();
+        List.copyOf(unanswered).forEach(each -> each.completeExceptionally(closure));
       }
     }
   }

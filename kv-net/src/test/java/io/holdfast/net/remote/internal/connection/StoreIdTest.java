@@ -9,7 +9,7 @@ class StoreIdTest {
   @ParameterizedTest
   @CsvSource({
     "a, d, b, d, true",
-    "a, '', b, '', true",
+    "a, '', b, '', false",
     "a, d, a, '', false",
     "a, d, '', e, false",
     "a, d, nats, '', false",

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -265,7 +266,82 @@ class RequesterTest {
 
     scheduler.advance(Duration.ofMillis(600));
 
-    assertEquals(Duration.ofMillis(500), link.checks.get(0).waited());
+    assertEquals(1, link.checks.size());
+  }
+
+  private CompletionStage<Reply> send(String subject, Lane lane, UnaryOperator<Call> kind) {
+    var message = new Transport.Outgoing(subject, Bytes.EMPTY);
+    return requester.send(kind.apply(new Call(subject, lane, Effect.IDEMPOTENT, left -> message)));
+  }
+
+  private void renew() {
+    send("renew", Lane.RESERVED, call -> call.writing(0).renewing(Duration.ofSeconds(10)));
+  }
+
+  @Test
+  @Tag("G33")
+  void shouldHoldCallsInOrderBehindALateRenewalButNotReleases() {
+    renew();
+    scheduler.advance(Duration.ofMillis(600));
+
+    send("first", Lane.NORMAL, call -> call.writing(0));
+    send("second", Lane.NORMAL, call -> call);
+    send("release", Lane.RESERVED, call -> call.writing(0));
+    scheduler.advance(Duration.ofSeconds(1));
+    assertEquals(List.of("renew", "release"), subjects());
+
+    link.answer(0, "{}");
+    scheduler.advance(Duration.ZERO);
+    assertEquals(List.of("renew", "release", "first", "second"), subjects());
+  }
+
+  @Test
+  void shouldHoldACallForAtMostHalfOfItsTimeout() {
+    renew();
+    link.answer(0, "{}");
+    link.awaitsLeader = true;
+
+    send("write", Lane.NORMAL, call -> call.writing(0));
+    scheduler.advance(Duration.ofMillis(2499));
+    assertEquals(List.of("renew"), subjects());
+    scheduler.advance(Duration.ofMillis(2));
+    assertEquals(List.of("renew", "write"), subjects());
+  }
+
+  @Test
+  void shouldHoldNoCallOfAClientWithoutLeases() {
+    link.awaitsLeader = true;
+
+    make(Effect.READ);
+
+    assertEquals(1, link.sent.size());
+  }
+
+  @Test
+  void shouldFailAHeldWriteOnCloseAsNotSent() {
+    renew();
+    link.awaitsLeader = true;
+    var held = send("write", Lane.NORMAL, call -> call.writing(0));
+
+    requester.close();
+    scheduler.advance(Duration.ZERO);
+
+    failure(UnavailableException.class, held);
+    assertEquals(List.of("renew"), subjects());
+  }
+
+  @Test
+  void shouldReportTheBreakerAsOpenOnlyWhileItRefusesCalls() {
+    for (int i = 0; i < 4; i++) {
+      make(Effect.IDEMPOTENT);
+    }
+    scheduler.advance(Duration.ofMillis(5100));
+    assertTrue(requester.isBreakerOpen());
+    assertEquals(4, link.timedOutWrites);
+
+    scheduler.advance(Duration.ofSeconds(2));
+
+    assertFalse(requester.isBreakerOpen());
   }
 
   @Test
@@ -594,7 +670,7 @@ class RequesterTest {
 
   private CompletionStage<Reply> put(long number, String key) {
     return requester.send(
-        new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, new Numbered(number))
+        new Call("put", Lane.NORMAL, Effect.IDEMPOTENT, new Numbered(number))
             .writing(1)
             .changing("b", List.of(Operation.Put.of(key, Bytes.EMPTY))));
   }
@@ -606,6 +682,6 @@ class RequesterTest {
   private CompletionStage<Reply> write() {
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     return requester.send(
-        new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, left -> message).writing(4 << 20));
+        new Call("put", Lane.NORMAL, Effect.IDEMPOTENT, left -> message).writing(4 << 20));
   }
 }

@@ -52,6 +52,9 @@ public record ConsumerConfig(
   /** Bounds the quadratic overlap check, which runs on an event loop. */
   private static final int MAX_FILTERS = 512;
 
+  /** No stored configuration is longer. */
+  private static final int MAX_SUBJECT_LENGTH = 16 << 10;
+
   private static final Duration DEFAULT_INACTIVITY = Duration.ofSeconds(5);
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(100);
   private static final List<String> ECHOED =
@@ -81,7 +84,7 @@ public record ConsumerConfig(
     if (deliverSubject.isEmpty()) {
       refuseForPull(config);
     } else {
-      checkDeliverSubject(stream, deliverSubject);
+      checkDeliverSubject(stream, checkLength(deliverSubject));
     }
     List<String> filters = filters(config);
     String policy = policy(config, filters);
@@ -179,7 +182,7 @@ public record ConsumerConfig(
               + ": use wildcards, or several consumers");
     }
     for (int i = 0; i < filters.size(); i++) {
-      String filter = filters.get(i);
+      String filter = checkLength(filters.get(i));
       if (filter.isEmpty()) {
         throw new ApiError(400, 10139, "consumer filter in FilterSubjects cannot be empty");
       }
@@ -193,6 +196,15 @@ public record ConsumerConfig(
       }
     }
     return filters;
+  }
+
+  private static String checkLength(String subject) {
+    if (subject.length() > MAX_SUBJECT_LENGTH) {
+      throw ApiError.invalidConfig(
+          "a subject of the consumer has %s characters, expected at most %s"
+              .formatted(subject.length(), MAX_SUBJECT_LENGTH));
+    }
+    return subject;
   }
 
   private static String policy(JsonFields config, List<String> filters) {

@@ -1,0 +1,249 @@
+package io.holdfast.spring.database;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.Mutex;
+import io.holdfast.locks.ThreadOwnedLock;
+import io.holdfast.spring.Applications;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Locks that an application takes and releases itself inside a transaction. */
+@Timeout(60)
+@Tag("G48")
+@Tag("G49")
+class DirectLockTest {
+  private static final Duration WAIT = Duration.ofSeconds(20);
+
+  private final String name = "direct:" + UUID.randomUUID();
+  private final Mutex mutex = Bank.LOCKS.mutex(name);
+
+  @BeforeEach
+  void openAccount() {
+    Bank.open(name);
+  }
+
+  private static void in(TransactionTemplate transactions, Executable work) {
+    transactions.executeWithoutResult(
+        status -> {
+          try {
+            work.execute();
+          } catch (RuntimeException | Error e) {
+            throw e;
+          } catch (Throwable e) {
+            throw new IllegalStateException(e);
+          }
+        });
+  }
+
+  private static void in(PlatformTransactionManager manager, Executable work) {
+    in(new TransactionTemplate(manager), work);
+  }
+
+  private static boolean isHeld(String lock) {
+    return Bank.LOCKS.holderAsync(lock).join().isPresent();
+  }
+
+  private void lose(Hold hold) {
+    Bank.LOCKS.evictAsync(name, Bank.LOCKS.holderAsync(name).join().orElseThrow()).join();
+    hold.lost().toCompletableFuture().join();
+  }
+
+  private Mono<Void> underLock(Access access, Mono<Void> work) {
+    if (access == Access.R2DBC) {
+      return Mono.usingWhen(
+          Mono.fromFuture(() -> mutex.acquireAsync(WAIT)),
+          held -> work,
+          held -> Mono.fromFuture(held.releaseAsync()));
+    }
+    return Mono.using(() -> mutex.acquire(WAIT), held -> work, Hold::close);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLoseNoUpdateIfTheReleasePrecedesTheCommit(Access access) {
+    Mono<Void> pause = access.pause(Duration.ofMillis(5));
+    Mono<Void> call =
+        access.transaction(pause.then(underLock(access, access.increment(name, 0))).then(pause));
+    Flux.range(0, 12).flatMap(i -> call.subscribeOn(Schedulers.boundedElastic()), 4).blockLast();
+    assertEquals(12, Bank.balance(name));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLetATransactionTakeItsLockAgain(Access access) throws Exception {
+    Mono<Void> once = underLock(access, access.increment(name, 0));
+    access.transaction(once.then(once)).block();
+    assertEquals(2, Bank.balance(name));
+    Applications.await("the release", () -> !isHeld(name));
+  }
+
+  @Test
+  void shouldPassTheLockBetweenTheBranchesOfAReactiveTransaction() {
+    Mono<Void> once = underLock(Access.R2DBC, Access.R2DBC.increment(name, 0));
+    // All branches ask before one uses the database, after which MySQL's snapshot is refused.
+    Hold other = mutex.acquireAsync(WAIT).join();
+    Flux<Integer> branches = Flux.range(0, 5).doOnComplete(() -> new Thread(other::close).start());
+    Access.R2DBC.transaction(branches.flatMap(i -> once).then()).block();
+    assertEquals(5, Bank.balance(name));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotCommitIfTheLockIsLostAfterItsRelease(Access access) {
+    var hold = mutex.acquireAsync(WAIT).join();
+    Mono<Void> work =
+        access
+            .increment(name, 0)
+            .then(Mono.fromFuture(hold::releaseAsync))
+            .then(Mono.defer(() -> access.await(CompletableFuture.runAsync(() -> lose(hold)))));
+    assertThrows(LockLostException.class, access.transaction(work)::block);
+    assertEquals(0, Bank.balance(name));
+  }
+
+  @Test
+  void shouldNotCommitIfTheThreadSkipsTheUnlockOfALostLock() {
+    ThreadOwnedLock lock = mutex.asLock();
+    Executable work =
+        () -> {
+          assertTrue(lock.tryLock());
+          Access.JDBC.increment(name, 0).block();
+          lose(lock.currentHold());
+          assertFalse(lock.isHeldByCurrentThread());
+        };
+    assertThrows(LockLostException.class, () -> in(Managers.JDBC, work));
+    assertEquals(0, Bank.balance(name));
+  }
+
+  @Test
+  void shouldReleaseAtOnceInAReadOnlyTransaction() {
+    var reading = new TransactionTemplate(Managers.JDBC);
+    reading.setReadOnly(true);
+    in(
+        reading,
+        () -> {
+          mutex.acquire(WAIT).close();
+          assertFalse(isHeld(name));
+        });
+  }
+
+  @Test
+  void shouldKeepTheWriteLockThroughADowngradeButNotTheReadLock() throws Exception {
+    var lock = Bank.LOCKS.readWriteLock(name);
+    var view = lock.asLock();
+    in(
+        Managers.JDBC,
+        () -> {
+          lock.downgrade(lock.writeLock().acquire(WAIT)).close();
+          lock.readLock().acquire(WAIT).close();
+          assertTrue(view.writeLock().isLocked());
+          assertFalse(view.readLock().isLocked());
+        });
+    assertFalse(view.writeLock().isLocked());
+  }
+
+  @Test
+  void shouldLetAPartOfAReleasedMultiLockOutliveTheTransaction() throws Exception {
+    var part = new AtomicReference<Hold>();
+    in(
+        Managers.JDBC,
+        () -> {
+          Bank.LOCKS.multiLock(name, name + "b").acquire(WAIT).close();
+          Bank.LOCKS.multiLock(name + "b", name + "c").acquire(WAIT).close();
+          assertTrue(isHeld(name + "b") && isHeld(name + "c"));
+          part.set(mutex.acquire(WAIT));
+        });
+    assertFalse(isHeld(name + "b") || isHeld(name + "c"));
+    assertTrue(part.get().held());
+    part.get().close();
+    assertFalse(isHeld(name));
+  }
+
+  @Test
+  void shouldKeepALockThatAFailedMultiLockHadTakenBack() throws Exception {
+    try (Hold busy = Bank.LOCKS.mutex(name + "b").acquireAsync(WAIT).join()) {
+      in(
+          Managers.JDBC,
+          () -> {
+            mutex.acquire(WAIT).close();
+            assertTrue(Bank.LOCKS.multiLock(name, busy.name()).tryAcquire().isEmpty());
+            assertTrue(isHeld(name));
+          });
+    }
+    assertFalse(isHeld(name));
+  }
+
+  @Test
+  void shouldApplyAMinimumHoldTimeToALockThatIsTakenAgain() {
+    in(
+        Managers.JDBC,
+        () -> {
+          mutex.acquire(WAIT).close();
+          mutex.atLeast(Duration.ofHours(1)).acquire(WAIT).close();
+          assertTrue(mutex.tryAcquire().isEmpty());
+        });
+    assertTrue(mutex.tryAcquireAsync().join().isEmpty());
+  }
+
+  @Test
+  void shouldCommitTheStatementsOfAListenerBeforeItsRelease() {
+    var seen = new AtomicInteger();
+    Runnable listener =
+        () -> {
+          underLock(Access.JDBC, Access.JDBC.increment(name, 0)).block();
+          seen.set(CompletableFuture.supplyAsync(() -> Bank.balance(name)).join());
+        };
+    new Scenario(Shape.ALL.get(0), Scenario.Annotation.NONE)
+        .listener(Managers.JDBC, TransactionPhase.AFTER_COMMIT, listener);
+    assertEquals(1, seen.get());
+  }
+
+  @Test
+  void shouldReadAnEntityAgainWhenTheLockIsTaken() {
+    assumeFalse(Bank.MYSQL, "the snapshot is refused");
+    in(
+        Managers.JPA,
+        () -> {
+          Account loaded = Bank.ENTITIES.find(Account.class, name);
+          CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
+          underLock(Access.JPA, Mono.fromRunnable(() -> loaded.balance++)).block();
+        });
+    assertEquals(2, Bank.balance(name));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldRefuseAnOldSnapshotOnMySql(Access access) {
+    Mono<Void> call =
+        access.transaction(access.read(name).then(underLock(access, access.increment(name, 0))));
+    if (Bank.MYSQL) {
+      String error = assertThrows(IllegalStateException.class, call::block).getMessage();
+      assertTrue(error.contains("REPEATABLE READ"), error);
+    } else {
+      call.block();
+    }
+    assertEquals(Bank.MYSQL ? 0 : 1, Bank.balance(name));
+  }
+}

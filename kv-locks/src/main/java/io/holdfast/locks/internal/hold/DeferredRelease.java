@@ -1,0 +1,173 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.internal.LockLayout.Purpose;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.SharedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the release of a mutex or a write lock until the transactions in which it was released
+ * have ended, because the next holder would not see their writes. These are its <em>keepers</em>.
+ * Meanwhile their caller can take the hold again. Thread-safe.
+ */
+public final class DeferredRelease {
+  private static final CallerTransactions NONE = new CallerTransactions() {};
+  private static volatile CallerTransactions installed = NONE;
+
+  private final HeldLock hold;
+  private final HoldRegistry client;
+  private final List<Object> keepers = new ArrayList<>(0);
+
+  /** Where the hold is listed while it is pending. Null until it has had a keeper. */
+  private @Nullable ReleasedLocks owner;
+
+  /** Whether the holder has released the hold, so that only the keepers need it. */
+  private boolean pending;
+
+  private volatile boolean committed;
+  private volatile boolean abandoned;
+
+  DeferredRelease(HeldLock hold, HoldRegistry client) {
+    this.hold = hold;
+    this.client = client;
+  }
+
+  /** Makes every lock client of this process respect a framework's transactions. */
+  public static void install(CallerTransactions transactions) {
+    installed = transactions;
+  }
+
+  /** Returns what a client knows of its callers. Elections and partitions need nothing. */
+  public static CallerTransactions transactions(HoldRegistry client) {
+    return client.session().options.purpose().equals(Purpose.LOCK.id()) ? installed : NONE;
+  }
+
+  /** Returns the release of a lock that a transaction of the caller keeps, if there is one. */
+  public static @Nullable DeferredRelease find(HoldRegistry client, String exclusiveKey) {
+    ReleasedLocks released = transactions(client).released();
+    return released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
+  }
+
+  public HeldLock hold() {
+    return hold;
+  }
+
+  /** Returns null for a read lock or a permit. */
+  private ReleasedLocks.@Nullable Key key() {
+    String lock = hold.keys().lock();
+    String exclusive = hold.keys() instanceof LockKeys ? lock : SharedKeys.writersOf(lock);
+    return exclusive == null ? null : new ReleasedLocks.Key(client, exclusive);
+  }
+
+  /** Reports the holds of a blocking call, among them this one, to the caller's transactions. */
+  public void entered(List<HeldLock> holds) {
+    try {
+      if (hold.keys() instanceof LockKeys || SharedKeys.isOfReadWriteLock(hold.keys().lock())) {
+        transactions(client).afterLock(holds);
+      }
+    } catch (RuntimeException | Error e) {
+      holds.forEach(HeldLock::releaseUnclaimed);
+      throw e;
+    }
+  }
+
+  /** Records that the holder has itself waited for the database transactions of its work. */
+  public void markCommitted() {
+    committed = true;
+  }
+
+  public boolean isCommitted() {
+    return committed;
+  }
+
+  /** Lets the caller's transactions become keepers. They cannot commit if the hold is lost. */
+  public void offerToCaller() {
+    CallerTransactions transactions = transactions(client);
+    boolean open = !abandoned && !isPending() && !hold.wasReleased();
+    if (open && transactions != NONE && key() != null) {
+      transactions.keep(this);
+    }
+  }
+
+  /** Returns false if the transaction is a keeper already. */
+  public synchronized boolean addKeeper(Object transaction, ReleasedLocks ofCaller) {
+    if (!pending) {
+      owner = ofCaller;
+    }
+    return !keepers.contains(transaction) && keepers.add(transaction);
+  }
+
+  public synchronized boolean isKeptBy(Object transaction) {
+    return keepers.contains(transaction);
+  }
+
+  /** Returns whether the caller must now release the hold. */
+  public synchronized boolean removeKeeper(Object transaction) {
+    boolean due = keepers.remove(transaction) && keepers.isEmpty() && endPending();
+    if (due) {
+      committed = true;
+    }
+    return due;
+  }
+
+  /** Does what {@link #removeKeeper} does, but no other transaction may keep a hold that is due. */
+  public synchronized boolean abandon(Object transaction) {
+    boolean due = removeKeeper(transaction);
+    if (due) {
+      abandoned = true;
+    }
+    return due;
+  }
+
+  /** Returns whether the holder has released the hold, so that only its keepers need it. */
+  public synchronized boolean isPending() {
+    return pending;
+  }
+
+  /** Returns whether the release is left to the last keeper. */
+  synchronized boolean tryDefer() {
+    ReleasedLocks.Key key = keepers.isEmpty() ? null : key();
+    if (key == null || owner == null || hold.isOver()) {
+      return false;
+    }
+    if (!pending) {
+      pending = true;
+      // The transaction is running work, and the holder has kept to its maximum time.
+      var unused = hold.work.tryBegin();
+      hold.removeMaximum();
+      owner.add(key, this);
+    }
+    return true;
+  }
+
+  /**
+   * Gives the hold back to its caller, with new time limits. Returns false if another call has it,
+   * or if its minimum hold time still keeps everyone out.
+   *
+   * @throws io.holdfast.locks.LockLostException if the hold is lost, so that the transaction cannot
+   *     commit
+   */
+  public synchronized boolean tryRetake(HoldTimes times) {
+    if (pending && hold.isOver()) {
+      throw hold.notHeld();
+    }
+    if (hold.isWithinMinimum() || !endPending()) {
+      return false;
+    }
+    committed = false;
+    hold.restartTimes(times);
+    return true;
+  }
+
+  private boolean endPending() {
+    ReleasedLocks.Key key = key();
+    if (!pending || key == null || owner == null) {
+      return false;
+    }
+    pending = false;
+    owner.remove(key, this);
+    return true;
+  }
+}

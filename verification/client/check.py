@@ -28,7 +28,7 @@ DEPTHS = {
 }
 # Here the kv-net of kv-junit wins, with its Netty. An exclusion would change the depths.
 JUNIT_FIRST = (("kv-junit", "test"), CLIENT)
-PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
+PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0"
 os.environ.setdefault("MAVEN_OPTS", " ".join(JAVA[1:]))
 
 

@@ -197,12 +197,11 @@ class SecuredClusterTest {
       """
           .lines()
           .map(line -> line.split(" \\| ", 2))
-          .forEach(
-              row -> {
-                String printed = run(ExitCode.UNAUTHORISED, row[0].replace("%", login));
-                assertTrue(printed.contains(row[1]), row[0] + ": " + printed);
-                assertFalse(printed.contains("reported an error"), printed);
-              });
+          .forEach(row -> {
+            String printed = run(ExitCode.UNAUTHORISED, row[0].replace("%", login));
+            assertTrue(printed.contains(row[1]), row[0] + ": " + printed);
+            assertFalse(printed.contains("reported an error"), printed);
+          });
     }
   }
 

@@ -158,13 +158,12 @@ class StatusCommandTest {
     try (var partitions = impatientPartitions()) {
       partitions
           .of("tenants", List.of("acme", "other"))
-          .repeat(
-              (tenant, hold) -> {
-                if (broken.get() && tenant.equals("acme")) {
-                  throw new IllegalStateException("cannot reach postgres://app:hunter2@db");
-                }
-                return false;
-              });
+          .repeat((tenant, hold) -> {
+            if (broken.get() && tenant.equals("acme")) {
+              throw new IllegalStateException("cannot reach postgres://app:hunter2@db");
+            }
+            return false;
+          });
 
       var failing = await("partition-failing");
       assertTrue(failing.toString().contains("1 of 2, such as 'acme'"), failing.toString());

@@ -140,13 +140,12 @@ public final class ConfigEdit {
   /** Returns the new value of each key; an empty optional means deletion. */
   SortedMap<String, Optional<String>> values() {
     var values = new TreeMap<String, Optional<String>>();
-    operations.forEach(
-        (key, operation) ->
-            values.put(
-                key,
-                operation instanceof Operation.Put put
-                    ? Optional.of(put.value().utf8())
-                    : Optional.empty()));
+    operations.forEach((key, operation) ->
+        values.put(
+            key,
+            operation instanceof Operation.Put put
+                ? Optional.of(put.value().utf8())
+                : Optional.empty()));
     return values;
   }
 
@@ -172,11 +171,10 @@ public final class ConfigEdit {
     ConfigEdit edit = copy();
     return ConfigWriter.on(bucket)
         .snapshotAsync()
-        .thenApply(
-            now -> {
-              edit.checkNotHidden(now.keys());
-              return ConfigDiff.between(now, now.after(edit.operations.values()));
-            });
+        .thenApply(now -> {
+          edit.checkNotHidden(now.keys());
+          return ConfigDiff.between(now, now.after(edit.operations.values()));
+        });
   }
 
   /**
@@ -247,30 +245,29 @@ public final class ConfigEdit {
   private CompletionStage<Long> commit(Committer committer, int attempt) {
     List<Operation> plain = List.copyOf(operations.values());
     return (setsOrder() ? RelatedEntries.all(bucket) : RelatedEntries.of(bucket, operations))
-        .thenCompose(
-            found -> {
-              found.ifPresent(now -> checkNotHidden(RelatedEntries.keys(now)));
-              // The headers of its neighbours still hold the position of a key that lacks its own.
-              if (order.isEmpty() && found.isEmpty()) {
-                return write(committer, conditions(), plain, attempt);
-              }
-              Listing<Entry> now = found.orElseThrow(() -> cannotOrder("it cannot be listed"));
-              List<Operation> ordered = KeyOrder.keep(now.items(), plain, order);
-              if (ordered.isEmpty()) {
-                if (revision != null && revision != now.revision()) {
-                  throw new WrongRevisionException(bucket.name(), revision, now.revision());
-                }
-                return CompletableFuture.completedFuture(now.revision());
-              }
-              var conditions = new ArrayList<>(conditions());
-              if (attempt <= MAX_ATTEMPTS) {
-                conditions.addAll(guards(now, ordered));
-              } else if (setsOrder() || ordered.size() > plain.size()) {
-                throw cannotOrder("it is written too often");
-              }
-              // The last attempt writes only this edit's keys, with the positions that it has read.
-              return write(committer, conditions, ordered, attempt);
-            });
+        .thenCompose(found -> {
+          found.ifPresent(now -> checkNotHidden(RelatedEntries.keys(now)));
+          // The headers of its neighbours still hold the position of a key that lacks its own.
+          if (order.isEmpty() && found.isEmpty()) {
+            return write(committer, conditions(), plain, attempt);
+          }
+          Listing<Entry> now = found.orElseThrow(() -> cannotOrder("it cannot be listed"));
+          List<Operation> ordered = KeyOrder.keep(now.items(), plain, order);
+          if (ordered.isEmpty()) {
+            if (revision != null && revision != now.revision()) {
+              throw new WrongRevisionException(bucket.name(), revision, now.revision());
+            }
+            return CompletableFuture.completedFuture(now.revision());
+          }
+          var conditions = new ArrayList<>(conditions());
+          if (attempt <= MAX_ATTEMPTS) {
+            conditions.addAll(guards(now, ordered));
+          } else if (setsOrder() || ordered.size() > plain.size()) {
+            throw cannotOrder("it is written too often");
+          }
+          // The last attempt writes only this edit's keys, with the positions that it has read.
+          return write(committer, conditions, ordered, attempt);
+        });
   }
 
   /** Requires that the entries whose header is written are still those of the listing. */
@@ -300,18 +297,16 @@ public final class ConfigEdit {
       Committer committer, List<Condition> conditions, List<Operation> change, int attempt) {
     return committer
         .commit(new Transaction(conditions, change))
-        .thenCompose(
-            result -> {
-              if (result instanceof Committed done) {
-                return CompletableFuture.completedFuture(
-                    done.firstRevision() + done.revisions() - 1);
-              }
-              var refusal = (Refused) result;
-              if (refusal.conditionIndex() < conditions().size()) {
-                throw refused(refusal);
-              }
-              return commit(committer, attempt + 1);
-            });
+        .thenCompose(result -> {
+          if (result instanceof Committed done) {
+            return CompletableFuture.completedFuture(done.firstRevision() + done.revisions() - 1);
+          }
+          var refusal = (Refused) result;
+          if (refusal.conditionIndex() < conditions().size()) {
+            throw refused(refusal);
+          }
+          return commit(committer, attempt + 1);
+        });
   }
 
   /** Returns the preconditions. {@link #refused} converts a failed one to an exception. */

@@ -99,9 +99,8 @@ public final class ConfigSnapshot {
   public Optional<Bytes> bytes(String key) {
     return stored(key)
         .or(() -> stored(SettingNames.dotted(key)))
-        .or(
-            () ->
-                SettingNames.element(key, list -> stored(list).map(Bytes::utf8)).map(Bytes::utf8));
+        .or(() ->
+            SettingNames.element(key, list -> stored(list).map(Bytes::utf8)).map(Bytes::utf8));
   }
 
   private Optional<Bytes> stored(String key) {

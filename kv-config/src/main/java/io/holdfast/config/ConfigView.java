@@ -103,15 +103,14 @@ public interface ConfigView extends AutoCloseable {
   private static BucketOpener opener(Bucket bucket, ConfigOptions options) {
     options
         .instance()
-        .ifPresent(
-            who -> {
-              throw new InvalidArgumentException(
-                  "cannot report as instance '"
-                      + who.name()
-                      + "' without a store: open the view with ConfigView.on(store, \""
-                      + bucket.name()
-                      + "\", …)");
-            });
+        .ifPresent(who -> {
+          throw new InvalidArgumentException(
+              "cannot report as instance '"
+                  + who.name()
+                  + "' without a store: open the view with ConfigView.on(store, \""
+                  + bucket.name()
+                  + "\", …)");
+        });
     return BucketOpener.of(bucket);
   }
 

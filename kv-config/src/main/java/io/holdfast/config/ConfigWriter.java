@@ -68,10 +68,8 @@ public final class ConfigWriter {
   public CompletionStage<ConfigSnapshot> snapshotAsync() {
     return bucket
         .entriesAsync()
-        .thenApply(
-            found ->
-                Snapshots.without(
-                    Snapshots.of(found.items(), found.revision()), StagedChanges.KEY));
+        .thenApply(found ->
+            Snapshots.without(Snapshots.of(found.items(), found.revision()), StagedChanges.KEY));
   }
 
   /**
@@ -179,35 +177,32 @@ public final class ConfigWriter {
   private CompletionStage<Long> rollBack(
       Committer committer, long revision, KeyFilter keys, int attempt) {
     return BucketHistory.of(bucket)
-        .thenCompose(
-            history -> {
-              var now = history.now();
-              var then = history.at(revision);
-              List<Operation> back =
-                  KeyOrder.keep(
-                      history.live(),
-                      operations(ConfigDiff.between(now, then).only(keys)),
-                      Snapshots.positioned(then).stream()
-                          .filter(key -> keys.matches(key) && then.keys().contains(key))
-                          .toList());
-              return back.isEmpty()
-                  ? CompletableFuture.completedFuture(now.revision())
-                  : write(committer, back, now.revision())
-                      .thenCompose(
-                          done ->
-                              done > 0
-                                  ? CompletableFuture.completedFuture(done)
-                                  : retry(committer, revision, keys, attempt));
-            });
+        .thenCompose(history -> {
+          var now = history.now();
+          var then = history.at(revision);
+          List<Operation> back =
+              KeyOrder.keep(
+                  history.live(),
+                  operations(ConfigDiff.between(now, then).only(keys)),
+                  Snapshots.positioned(then).stream()
+                      .filter(key -> keys.matches(key) && then.keys().contains(key))
+                      .toList());
+          return back.isEmpty()
+              ? CompletableFuture.completedFuture(now.revision())
+              : write(committer, back, now.revision())
+                  .thenCompose(done ->
+                      done > 0
+                          ? CompletableFuture.completedFuture(done)
+                          : retry(committer, revision, keys, attempt));
+        });
   }
 
   private static List<Operation> operations(ConfigDiff change) {
     return change.changes().stream()
-        .map(
-            each ->
-                each.bytesAfter()
-                    .<Operation>map(value -> Operation.Put.of(each.key(), value))
-                    .orElseGet(() -> Operation.Delete.of(each.key())))
+        .map(each ->
+            each.bytesAfter()
+                .<Operation>map(value -> Operation.Put.of(each.key(), value))
+                .orElseGet(() -> Operation.Delete.of(each.key())))
         .toList();
   }
 
@@ -216,11 +211,8 @@ public final class ConfigWriter {
       Committer committer, List<Operation> change, long base) {
     return committer
         .commit(new Transaction(List.of(new Condition.BucketAt(base)), change))
-        .thenApply(
-            result ->
-                result instanceof Committed done
-                    ? done.firstRevision() + done.revisions() - 1
-                    : 0L);
+        .thenApply(result ->
+            result instanceof Committed done ? done.firstRevision() + done.revisions() - 1 : 0L);
   }
 
   private CompletionStage<Long> retry(

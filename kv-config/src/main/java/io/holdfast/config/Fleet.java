@@ -63,21 +63,19 @@ public record Fleet(long revision, List<InstanceReport> instances) {
     return store
         .bucketAsync(bucket)
         .thenCompose(Bucket::statusAsync)
-        .thenCompose(
-            status ->
-                store
-                    .bucketAsync(InstanceReports.bucketName(bucket))
-                    .thenCompose(Bucket::entriesAsync)
-                    .thenApply(Listing::items)
-                    .exceptionallyCompose(Fleet::emptyIfNotFound)
-                    .thenApply(
-                        entries ->
-                            new Fleet(
-                                status.lastRevision(),
-                                entries.stream()
-                                    .map(InstanceReports::read)
-                                    .sorted(Comparator.comparing(each -> each.instance().name()))
-                                    .toList())));
+        .thenCompose(status ->
+            store
+                .bucketAsync(InstanceReports.bucketName(bucket))
+                .thenCompose(Bucket::entriesAsync)
+                .thenApply(Listing::items)
+                .exceptionallyCompose(Fleet::emptyIfNotFound)
+                .thenApply(entries ->
+                    new Fleet(
+                        status.lastRevision(),
+                        entries.stream()
+                            .map(InstanceReports::read)
+                            .sorted(Comparator.comparing(each -> each.instance().name()))
+                            .toList())));
   }
 
   private static <T> CompletionStage<List<T>> emptyIfNotFound(Throwable failure) {

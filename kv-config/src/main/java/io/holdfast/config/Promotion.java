@@ -35,15 +35,14 @@ final class Promotion {
   /** Promotes the change unless that would undo a newer one. */
   CompletionStage<Long> promote(Entry entry, StagedChange staged) {
     return StagedKeys.read(bucket, staged)
-        .thenCompose(
-            keys -> {
-              if (staged.withdrawn().isEmpty() && !keys.changed().isEmpty()) {
-                throw new InvalidConfigException(
-                    "promoting the staged change of bucket '%s' would undo a newer change of %s: drop it, or force the promotion"
-                        .formatted(bucket.name(), String.join(", ", keys.changed())));
-              }
-              return commit(entry, staged, keys.unchanged());
-            });
+        .thenCompose(keys -> {
+          if (staged.withdrawn().isEmpty() && !keys.changed().isEmpty()) {
+            throw new InvalidConfigException(
+                "promoting the staged change of bucket '%s' would undo a newer change of %s: drop it, or force the promotion"
+                    .formatted(bucket.name(), String.join(", ", keys.changed())));
+          }
+          return commit(entry, staged, keys.unchanged());
+        });
   }
 
   /** Promotes the change if the conditions hold. */
@@ -62,12 +61,11 @@ final class Promotion {
     var plain = new ArrayList<Operation>(List.of(Operation.Delete.of(StagedChanges.KEY)));
     staged
         .values()
-        .forEach(
-            (key, value) ->
-                plain.add(
-                    value
-                        .<Operation>map(text -> Operation.Put.of(key, Bytes.utf8(text)))
-                        .orElseGet(() -> Operation.Delete.of(key))));
+        .forEach((key, value) ->
+            plain.add(
+                value
+                    .<Operation>map(text -> Operation.Put.of(key, Bytes.utf8(text)))
+                    .orElseGet(() -> Operation.Delete.of(key))));
     return RelatedEntries.all(bucket)
         .thenCompose(found -> committer.commit(keepingOrder(found, conditions, plain)))
         .thenApply(result -> revision(result, entry));

@@ -82,25 +82,23 @@ public final class Rollout {
             bucket,
             committer ->
                 RelatedEntries.all(bucket)
-                    .thenCompose(
-                        found -> {
-                          found.ifPresent(now -> checked.checkNotHidden(RelatedEntries.keys(now)));
-                          return committer.commit(write);
-                        }))
-        .thenApply(
-            result -> {
-              if (result instanceof Refused refused
-                  && refused.conditionIndex() < conditions.size() - 1) {
-                throw edit.refused(refused);
-              }
-              if (result instanceof Committed done) {
-                return done.firstRevision();
-              }
-              throw new AlreadyExistsException(
-                  "bucket '"
-                      + bucket.name()
-                      + "' already has a staged change: promote or drop it first");
-            });
+                    .thenCompose(found -> {
+                      found.ifPresent(now -> checked.checkNotHidden(RelatedEntries.keys(now)));
+                      return committer.commit(write);
+                    }))
+        .thenApply(result -> {
+          if (result instanceof Refused refused
+              && refused.conditionIndex() < conditions.size() - 1) {
+            throw edit.refused(refused);
+          }
+          if (result instanceof Committed done) {
+            return done.firstRevision();
+          }
+          throw new AlreadyExistsException(
+              "bucket '"
+                  + bucket.name()
+                  + "' already has a staged change: promote or drop it first");
+        });
   }
 
   /**
@@ -142,10 +140,9 @@ public final class Rollout {
    * @return a stage with the updated change
    */
   public CompletionStage<StagedChange> updateAudienceAsync(Audience audience) {
-    return change(
-        (entry, staged) ->
-            StagedChanges.update(
-                bucket, entry, new StagedChange(staged.revision(), audience, staged.values(), "")));
+    return change((entry, staged) ->
+        StagedChanges.update(
+            bucket, entry, new StagedChange(staged.revision(), audience, staged.values(), "")));
   }
 
   /**
@@ -205,24 +202,22 @@ public final class Rollout {
    * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> promoteAsync(Fleet fleet) {
-    return inTurn(
-        promotion ->
-            change(
-                (entry, staged) -> {
-                  var refusals = fleet.refusalsOf(staged);
-                  if (!refusals.isEmpty()) {
-                    throw new InvalidConfigException(
-                        "the staged change of bucket '"
-                            + bucket.name()
-                            + "' is refused by "
-                            + refusals.size()
-                            + " of "
-                            + fleet.instances().size()
-                            + " instances: "
-                            + String.join("; ", refusals));
-                  }
-                  return promotion.promote(entry, staged);
-                }));
+    return inTurn(promotion ->
+        change((entry, staged) -> {
+          var refusals = fleet.refusalsOf(staged);
+          if (!refusals.isEmpty()) {
+            throw new InvalidConfigException(
+                "the staged change of bucket '"
+                    + bucket.name()
+                    + "' is refused by "
+                    + refusals.size()
+                    + " of "
+                    + fleet.instances().size()
+                    + " instances: "
+                    + String.join("; ", refusals));
+          }
+          return promotion.promote(entry, staged);
+        }));
   }
 
   /**
@@ -276,9 +271,8 @@ public final class Rollout {
    * @return a stage with the discarded change
    */
   public CompletionStage<StagedChange> dropAsync() {
-    return change(
-        (entry, staged) ->
-            bucket.deleteAsync(StagedChanges.KEY, entry.revision()).thenApply(revision -> staged));
+    return change((entry, staged) ->
+        bucket.deleteAsync(StagedChanges.KEY, entry.revision()).thenApply(revision -> staged));
   }
 
   /**
@@ -298,14 +292,11 @@ public final class Rollout {
   private <T> CompletionStage<T> change(BiFunction<Entry, StagedChange, CompletionStage<T>> next) {
     return bucket
         .getAsync(StagedChanges.KEY)
-        .thenCompose(
-            found -> {
-              Entry entry =
-                  found.orElseThrow(
-                      () ->
-                          new NotFoundException(
-                              "nothing is staged in bucket '" + bucket.name() + "'"));
-              return next.apply(entry, StagedChanges.read(entry));
-            });
+        .thenCompose(found -> {
+          Entry entry =
+              found.orElseThrow(() ->
+                  new NotFoundException("nothing is staged in bucket '" + bucket.name() + "'"));
+          return next.apply(entry, StagedChanges.read(entry));
+        });
   }
 }

@@ -52,11 +52,10 @@ class BlockingCallbackTest {
       view.ready(TIMEOUT);
       var stuck = new CompletableFuture<Integer>();
       var slow = view.value("slow", 0);
-      slow.onChange(
-          (before, after) -> {
-            stuck.complete(after);
-            goOn.join();
-          });
+      slow.onChange((before, after) -> {
+        stuck.complete(after);
+        goOn.join();
+      });
       var told = new CompletableFuture<Integer>();
       view.value("quick", 0).onChange((before, after) -> told.complete(after));
 

@@ -182,10 +182,9 @@ class ConfigViewTest {
         view.value(
             "first",
             Codec.text()
-                .then(
-                    text -> {
-                      throw new AssertionError("never " + text);
-                    }),
+                .then(text -> {
+                  throw new AssertionError("never " + text);
+                }),
             "");
     var second = view.value("second", 0);
 
@@ -230,10 +229,9 @@ class ConfigViewTest {
         view.value(
             "limit",
             Codec.text()
-                .then(
-                    text -> {
-                      throw new IllegalStateException();
-                    }),
+                .then(text -> {
+                  throw new IllegalStateException();
+                }),
             1L);
 
     put("limit", "7");
@@ -283,10 +281,9 @@ class ConfigViewTest {
     var view = world.view();
     var text = view.value("text", Codec.text(), "");
     var heard = new ArrayList<String>();
-    text.onChange(
-        (before, after) -> {
-          throw new IllegalStateException("the listener's own");
-        });
+    text.onChange((before, after) -> {
+      throw new IllegalStateException("the listener's own");
+    });
     text.onChange((before, after) -> heard.add(after));
 
     put("text", "a");

@@ -103,12 +103,11 @@ class HiddenWritesTest {
   /** Includes the Kelvin sign, whose lower case is an ASCII letter. */
   private static Set<String> keys(SplittableRandom random, int count) {
     String[] parts = "k K \u212A é 0 - _ .k .0 .1 .- [0] [k] [k.0] [/] [ ]".split(" ", -1);
-    return Stream.generate(
-            () ->
-                random
-                    .ints(1 + random.nextInt(4), 0, parts.length)
-                    .mapToObj(i -> parts[i])
-                    .collect(Collectors.joining()))
+    return Stream.generate(() ->
+            random
+                .ints(1 + random.nextInt(4), 0, parts.length)
+                .mapToObj(i -> parts[i])
+                .collect(Collectors.joining()))
         .filter(key -> !key.startsWith("."))
         .limit(count)
         .collect(Collectors.toSet());

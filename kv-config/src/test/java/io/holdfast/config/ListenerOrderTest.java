@@ -40,12 +40,11 @@ class ListenerOrderTest {
       view.ready(TIMEOUT);
       var heard = new CopyOnWriteArrayList<Long>();
       var value = view.value("a", 0);
-      value.onChange(
-          (before, after) -> {
-            if (after == 1) {
-              view.onChange("a", diff -> heard.add(diff.to()));
-            }
-          });
+      value.onChange((before, after) -> {
+        if (after == 1) {
+          view.onChange("a", diff -> heard.add(diff.to()));
+        }
+      });
 
       var settings = store.bucket("settings");
       settings.put("a", "1");

@@ -49,17 +49,16 @@ abstract class SlowAnswers extends ForwardingBucket {
   <T> CompletionStage<T> delayed(CompletionStage<T> answer) {
     given++;
     var later = new CompletableFuture<T>();
-    answer.whenComplete(
-        (found, failure) ->
-            time.schedule(
-                travel,
-                () -> {
-                  if (failure == null) {
-                    later.complete(found);
-                  } else {
-                    later.completeExceptionally(failure);
-                  }
-                }));
+    answer.whenComplete((found, failure) ->
+        time.schedule(
+            travel,
+            () -> {
+              if (failure == null) {
+                later.complete(found);
+              } else {
+                later.completeExceptionally(failure);
+              }
+            }));
     return later;
   }
 }

@@ -90,16 +90,14 @@ public interface KeyValueStore extends AutoCloseable {
   default CompletionStage<Bucket> openOrCreateBucketAsync(BucketConfig config) {
     var result = new CompletableFuture<Bucket>();
     bucketAsync(config.name())
-        .exceptionallyCompose(
-            failure ->
-                Waiting.causeOf(failure) instanceof NotFoundException
-                    ? createBucketAsync(config)
-                    : CompletableFuture.failedStage(failure))
-        .exceptionallyCompose(
-            failure ->
-                Waiting.causeOf(failure) instanceof AlreadyExistsException
-                    ? bucketAsync(config.name())
-                    : CompletableFuture.failedStage(failure))
+        .exceptionallyCompose(failure ->
+            Waiting.causeOf(failure) instanceof NotFoundException
+                ? createBucketAsync(config)
+                : CompletableFuture.failedStage(failure))
+        .exceptionallyCompose(failure ->
+            Waiting.causeOf(failure) instanceof AlreadyExistsException
+                ? bucketAsync(config.name())
+                : CompletableFuture.failedStage(failure))
         .whenComplete((bucket, failure) -> Futures.settle(result, bucket, failure));
     return result;
   }

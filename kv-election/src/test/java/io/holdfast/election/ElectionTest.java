@@ -353,10 +353,9 @@ class ElectionTest {
   void shouldCallTheOtherListenersWhenOneThrows() {
     var leadership = get(alice.campaign("a:1"));
     var heard = new ArrayList<LossReason>();
-    leadership.onLost(
-        reason -> {
-          throw new IllegalStateException("the listener's own");
-        });
+    leadership.onLost(reason -> {
+      throw new IllegalStateException("the listener's own");
+    });
     leadership.onLost(heard::add);
 
     alice.scheduler.pause();

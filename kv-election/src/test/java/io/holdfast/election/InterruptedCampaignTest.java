@@ -29,15 +29,14 @@ class InterruptedCampaignTest {
       var leader = elections.election("scheduler").campaign(VALUE);
       var failure = new CompletableFuture<Exception>();
       var candidate =
-          new Thread(
-              () -> {
-                try {
-                  failure.completeExceptionally(
-                      new AssertionError(elections.election("scheduler").campaign(VALUE)));
-                } catch (InterruptedException | RuntimeException e) {
-                  failure.complete(e);
-                }
-              });
+          new Thread(() -> {
+            try {
+              failure.completeExceptionally(
+                  new AssertionError(elections.election("scheduler").campaign(VALUE)));
+            } catch (InterruptedException | RuntimeException e) {
+              failure.complete(e);
+            }
+          });
       candidate.start();
       await(offices, 1);
 

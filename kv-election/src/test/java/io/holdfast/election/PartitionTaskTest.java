@@ -59,21 +59,19 @@ class PartitionTaskTest {
   void shouldHandOverAPartitionOnlyAfterItsTaskReturns() throws Exception {
     var mayReturn = new CountDownLatch(1);
     var first =
-        set.run(
-            (tenant, hold) -> {
-              events.add("first runs " + tenant);
-              awaitInterrupt();
-              mayReturn.await();
-              events.add("first returns, held: " + hold.held());
-            });
+        set.run((tenant, hold) -> {
+          events.add("first runs " + tenant);
+          awaitInterrupt();
+          mayReturn.await();
+          events.add("first returns, held: " + hold.held());
+        });
     assertEquals("first runs acme", events.take());
     assertEquals(first.id(), partitions.owner("tenants", "acme").orElseThrow().member());
     var second =
-        set.run(
-            (tenant, hold) -> {
-              events.add("second runs");
-              awaitInterrupt();
-            });
+        set.run((tenant, hold) -> {
+          events.add("second runs");
+          awaitInterrupt();
+        });
 
     var closed = first.closeAsync();
     awaitSuccessor();
@@ -88,14 +86,13 @@ class PartitionTaskTest {
   @Test
   void shouldInterruptAStoppingTaskAgainIfItsPartitionLockIsLost() throws Exception {
     var worker =
-        set.run(
-            (tenant, hold) -> {
-              events.add("runs");
-              awaitInterrupt();
-              events.add("saves");
-              awaitInterrupt();
-              events.add("held: " + hold.held());
-            });
+        set.run((tenant, hold) -> {
+          events.add("runs");
+          awaitInterrupt();
+          events.add("saves");
+          awaitInterrupt();
+          events.add("held: " + hold.held());
+        });
     assertEquals("runs", events.take());
     worker.remove("acme");
     assertEquals("saves", events.take());
@@ -109,11 +106,10 @@ class PartitionTaskTest {
 
   @Test
   void shouldRetryAFailingTaskWithoutReleasingItsPartition() throws Exception {
-    set.run(
-        (tenant, hold) -> {
-          events.add(hold.token().toString());
-          throw new IllegalStateException("planted");
-        });
+    set.run((tenant, hold) -> {
+      events.add(hold.token().toString());
+      throw new IllegalStateException("planted");
+    });
 
     assertEquals(1, Set.copyOf(List.of(events.take(), events.take(), events.take())).size());
     assertTrue(meters.get("holdfast.partitions.failures").counter().count() >= 2);
@@ -123,13 +119,12 @@ class PartitionTaskTest {
   void shouldLetACallFinishBeforeItsPartitionMoves() throws Exception {
     var mayReturn = new CountDownLatch(1);
     var worker =
-        set.repeat(
-            (tenant, hold) -> {
-              events.add("call");
-              mayReturn.await();
-              events.add("held: " + hold.held());
-              return true;
-            });
+        set.repeat((tenant, hold) -> {
+          events.add("call");
+          mayReturn.await();
+          events.add("held: " + hold.held());
+          return true;
+        });
     assertEquals("call", events.take());
     assertEquals(List.of(worker), partitions.workers());
 
@@ -155,14 +150,13 @@ class PartitionTaskTest {
   void shouldInterruptAnOverdueCallUntilItReturns() throws Exception {
     var worker =
         set.gracePeriod(Duration.ofMillis(20))
-            .repeat(
-                (tenant, hold) -> {
-                  events.add("call");
-                  awaitInterrupt();
-                  awaitInterrupt();
-                  awaitInterrupt();
-                  return events.add("returns");
-                });
+            .repeat((tenant, hold) -> {
+              events.add("call");
+              awaitInterrupt();
+              awaitInterrupt();
+              awaitInterrupt();
+              return events.add("returns");
+            });
     assertEquals("call", events.take());
 
     worker.closeAsync().get();
@@ -174,14 +168,13 @@ class PartitionTaskTest {
   void shouldEndAnOverdueTaskThatLoopsOnItsHoldAndSwallowsInterrupts() throws Exception {
     var worker =
         set.gracePeriod(Duration.ofMillis(20))
-            .run(
-                (tenant, hold) -> {
-                  events.add("runs");
-                  while (hold.held()) {
-                    awaitInterrupt();
-                  }
-                  events.add("is taken: " + isTaken());
-                });
+            .run((tenant, hold) -> {
+              events.add("runs");
+              while (hold.held()) {
+                awaitInterrupt();
+              }
+              events.add("is taken: " + isTaken());
+            });
     assertEquals("runs", events.take());
 
     worker.remove("acme");
@@ -225,12 +218,11 @@ class PartitionTaskTest {
   void shouldLetAStoppingTaskSaveThroughTheStore() throws Exception {
     var positions = store.openOrCreateBucket(BucketConfig.of("positions"));
     var worker =
-        set.runUntilStopped(
-            (tenant, hold, stop) -> {
-              events.add("runs");
-              Eventually.until(Duration.ofSeconds(30), "it is asked to stop", stop::requested);
-              positions.put(tenant, Bytes.utf8("held: " + hold.held()));
-            });
+        set.runUntilStopped((tenant, hold, stop) -> {
+          events.add("runs");
+          Eventually.until(Duration.ofSeconds(30), "it is asked to stop", stop::requested);
+          positions.put(tenant, Bytes.utf8("held: " + hold.held()));
+        });
     assertEquals("runs", events.take());
 
     worker.closeAsync().get();
@@ -242,11 +234,10 @@ class PartitionTaskTest {
   void shouldLetATaskCloseItsOwnWorker() throws Exception {
     var worker = new CompletableFuture<PartitionWorker>();
     worker.complete(
-        set.run(
-            (tenant, hold) -> {
-              worker.join().close();
-              events.add("closed");
-            }));
+        set.run((tenant, hold) -> {
+          worker.join().close();
+          events.add("closed");
+        }));
 
     assertEquals("closed", events.take());
     worker.join().closeAsync().get();
@@ -298,11 +289,10 @@ class PartitionTaskTest {
       var worker =
           brief
               .of("slow", List.of("acme"))
-              .run(
-                  (tenant, hold) -> {
-                    events.add("runs");
-                    mayReturn.join();
-                  });
+              .run((tenant, hold) -> {
+                events.add("runs");
+                mayReturn.join();
+              });
       assertEquals("runs", events.take());
       closed = worker.closeAsync();
     }

@@ -148,11 +148,10 @@ class RunWhileLeaderTest {
   @Test
   void shouldStartAComponentInEachTermAndStopItAtTheEnd() throws Exception {
     LeaderTask component =
-        LeaderTask.component(
-            term -> {
-              events.add("started");
-              return () -> events.add("stopped");
-            });
+        LeaderTask.component(term -> {
+          events.add("started");
+          return () -> events.add("stopped");
+        });
     var candidacy = run(component, RunPolicy.DEFAULT);
     expect("started");
 
@@ -180,13 +179,12 @@ class RunWhileLeaderTest {
         term -> events.add("runs"),
         RunPolicy.DEFAULT
             .whenReturned(Then.CLOSE)
-            .threads(
-                task -> {
-                  if (offers.incrementAndGet() == 1) {
-                    throw new OutOfMemoryError("unable to create native thread");
-                  }
-                  threads.execute(task);
-                }));
+            .threads(task -> {
+              if (offers.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              threads.execute(task);
+            }));
 
     assertEquals("runs", events.poll(30, TimeUnit.SECONDS));
   }

@@ -38,13 +38,10 @@ final class LeaseFixture implements Scheduler {
   }
 
   static String outcome(CompletableFuture<?> call) {
-    return call.handle(
-            (value, error) ->
-                error == null
-                    ? "done"
-                    : Waiting.causeOf(error) instanceof LeaseGoneException
-                        ? "gone"
-                        : error.toString())
+    return call.handle((value, error) ->
+            error == null
+                ? "done"
+                : Waiting.causeOf(error) instanceof LeaseGoneException ? "gone" : error.toString())
         .getNow("pending");
   }
 

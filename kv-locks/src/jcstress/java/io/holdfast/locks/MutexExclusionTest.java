@@ -45,19 +45,17 @@ public class MutexExclusionTest {
     return locks
         .mutex("m")
         .acquireAsync(TwoClients.TIMEOUT)
-        .thenCompose(
-            hold -> {
-              int read = counter;
-              // A request between the read and the write gives a second holder time to interfere.
-              return locks
-                  .statusAsync("m")
-                  .thenCompose(
-                      status -> {
-                        counter = read + 1;
-                        return hold.releaseAsync();
-                      })
-                  .thenApply(released -> new Section(read + 1, hold.token()));
-            });
+        .thenCompose(hold -> {
+          int read = counter;
+          // A request between the read and the write gives a second holder time to interfere.
+          return locks
+              .statusAsync("m")
+              .thenCompose(status -> {
+                counter = read + 1;
+                return hold.releaseAsync();
+              })
+              .thenApply(released -> new Section(read + 1, hold.token()));
+        });
   }
 
   @Arbiter

@@ -85,19 +85,17 @@ final class ClientShutdown {
   CompletableFuture<DrainReport> drainAsync(Duration longest) {
     checkNotNegative(longest);
     Runnable endLeases = endingLeases();
-    session.post(
-        () -> {
-          var unused =
-              drained.thenRun(
-                  () -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
-          holds.whenEmpty(endLeases);
-          session.calls.close();
-          if (holds.all().isEmpty()) {
-            endLeases.run();
-          } else {
-            session.after(longest, endLeases);
-          }
-        });
+    session.post(() -> {
+      var unused =
+          drained.thenRun(() -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
+      holds.whenEmpty(endLeases);
+      session.calls.close();
+      if (holds.all().isEmpty()) {
+        endLeases.run();
+      } else {
+        session.after(longest, endLeases);
+      }
+    });
     return session.context.around(closed.copy());
   }
 

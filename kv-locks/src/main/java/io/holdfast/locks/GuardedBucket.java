@@ -73,29 +73,27 @@ public final class GuardedBucket {
   private CompletionStage<Result> attempt(Transaction transaction, int triesLeft) {
     return bucket
         .getAsync(keys.lock())
-        .thenCompose(
-            found ->
-                found
-                    .filter(this::isThisGrant)
-                    .map(lock -> commit(transaction, lock, triesLeft))
-                    .orElseGet(() -> CompletableFuture.failedStage(lost())));
+        .thenCompose(found ->
+            found
+                .filter(this::isThisGrant)
+                .map(lock -> commit(transaction, lock, triesLeft))
+                .orElseGet(() -> CompletableFuture.failedStage(lost())));
   }
 
   private CompletionStage<Result> commit(Transaction transaction, Entry lock, int triesLeft) {
     int own = transaction.conditions().size();
     return bucket
         .commitAsync(guarded(transaction, lock))
-        .thenCompose(
-            result -> {
-              if (!(result instanceof Result.Refused refused) || refused.conditionIndex() < own) {
-                return CompletableFuture.completedStage(result);
-              }
-              return triesLeft > 1
-                  ? attempt(transaction, triesLeft - 1)
-                  : CompletableFuture.failedStage(
-                      new WrongRevisionException(
-                          bucket.name(), lock.key(), lock.revision(), refused.actualRevision()));
-            });
+        .thenCompose(result -> {
+          if (!(result instanceof Result.Refused refused) || refused.conditionIndex() < own) {
+            return CompletableFuture.completedStage(result);
+          }
+          return triesLeft > 1
+              ? attempt(transaction, triesLeft - 1)
+              : CompletableFuture.failedStage(
+                  new WrongRevisionException(
+                      bucket.name(), lock.key(), lock.revision(), refused.actualRevision()));
+        });
   }
 
   /**

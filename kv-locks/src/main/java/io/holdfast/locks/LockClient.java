@@ -131,14 +131,13 @@ final class LockClient implements Locks, ClosingClient {
   private CompletionStage<Listing<Entry>> holderAndTickets(Bucket bucket, LockKeys keys) {
     return bucket
         .entriesAsync(keys.lock(), keys.tickets())
-        .thenCompose(
-            found ->
-                !session.isPlain()
-                        || found.items().stream().anyMatch(entry -> entry.key().equals(keys.lock()))
-                    ? CompletableFuture.completedStage(found)
-                    : bucket
-                        .getAsync(keys.lock())
-                        .thenApply(lock -> lock.map(entry -> with(found, entry)).orElse(found)));
+        .thenCompose(found ->
+            !session.isPlain()
+                    || found.items().stream().anyMatch(entry -> entry.key().equals(keys.lock()))
+                ? CompletableFuture.completedStage(found)
+                : bucket
+                    .getAsync(keys.lock())
+                    .thenApply(lock -> lock.map(entry -> with(found, entry)).orElse(found)));
   }
 
   private static Listing<Entry> with(Listing<Entry> found, Entry entry) {
@@ -202,15 +201,14 @@ final class LockClient implements Locks, ClosingClient {
   @Override
   public Observation observe(String name, HolderObserver observer) {
     var observation = new HolderWatch(session, LockKeys.of(name), observer, observations::remove);
-    session.post(
-        () -> {
-          if (!shutdown.isClosing()) {
-            observations.add(observation);
-            observation.open();
-          } else {
-            log.warn("Cannot observe lock '{}': the lock client is closed", name);
-          }
-        });
+    session.post(() -> {
+      if (!shutdown.isClosing()) {
+        observations.add(observation);
+        observation.open();
+      } else {
+        log.warn("Cannot observe lock '{}': the lock client is closed", name);
+      }
+    });
     return observation;
   }
 

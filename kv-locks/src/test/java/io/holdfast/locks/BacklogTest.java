@@ -22,11 +22,10 @@ class BacklogTest {
   private void flood() {
     Session session = ((LockClient) alice.locks).session();
     for (int i = 0; i < TASKS; i++) {
-      session.post(
-          () -> {
-            ran++;
-            world.time.advance(Duration.ofMillis(1));
-          });
+      session.post(() -> {
+        ran++;
+        world.time.advance(Duration.ofMillis(1));
+      });
     }
   }
 

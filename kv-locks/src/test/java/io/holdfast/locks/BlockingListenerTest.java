@@ -58,12 +58,11 @@ class BlockingListenerTest {
     var held = acquire("a");
     var outcome = new CompletableFuture<ReleaseOutcome>();
 
-    held.onState(
-        state -> {
-          if (state instanceof HoldState.Held) {
-            answer(outcome, held::release);
-          }
-        });
+    held.onState(state -> {
+      if (state instanceof HoldState.Held) {
+        answer(outcome, held::release);
+      }
+    });
 
     assertEquals(ReleaseOutcome.RELEASED, get(outcome));
   }
@@ -73,18 +72,17 @@ class BlockingListenerTest {
     var held = acquire("a");
     var done = new CompletableFuture<Boolean>();
 
-    held.onState(
-        state -> {
-          if (state instanceof HoldState.Held) {
-            answer(
-                done,
-                () -> {
-                  held.ensureHeldFor(Duration.ofSeconds(1));
-                  get(held.updateValueAsync(Bytes.utf8("shown")));
-                  return true;
-                });
-          }
-        });
+    held.onState(state -> {
+      if (state instanceof HoldState.Held) {
+        answer(
+            done,
+            () -> {
+              held.ensureHeldFor(Duration.ofSeconds(1));
+              get(held.updateValueAsync(Bytes.utf8("shown")));
+              return true;
+            });
+      }
+    });
 
     assertTrue(get(done));
     held.close();
@@ -131,12 +129,11 @@ class BlockingListenerTest {
     try {
       var held = get(locksOfShortLease.mutex("a").acquireAsync(LONG));
       var lost = new CompletableFuture<LossReason>();
-      held.onState(
-          state -> {
-            if (state instanceof HoldState.Held) {
-              answer(lost, () -> get(held.lost().toCompletableFuture()));
-            }
-          });
+      held.onState(state -> {
+        if (state instanceof HoldState.Held) {
+          answer(lost, () -> get(held.lost().toCompletableFuture()));
+        }
+      });
 
       evict("a");
 

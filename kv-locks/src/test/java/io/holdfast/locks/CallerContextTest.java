@@ -108,13 +108,12 @@ class CallerContextTest {
   void shouldCallTheContextWrapperOnlyWhenTheLockIsRequested() {
     boolean[] asking = {true};
     var careless =
-        with(
-            task -> {
-              if (!asking[0]) {
-                throw new IllegalStateException("no request here");
-              }
-              return task;
-            });
+        with(task -> {
+          if (!asking[0]) {
+            throw new IllegalStateException("no request here");
+          }
+          return task;
+        });
     var both = careless.multiLock("a", "b").acquireAsync(LONG);
     asking[0] = false;
 
@@ -124,11 +123,10 @@ class CallerContextTest {
   @Test
   void shouldCompleteTheFutureWhenRestoringTheContextFails() {
     var careless =
-        with(
-            task ->
-                () -> {
-                  throw new IllegalStateException("no context");
-                });
+        with(task ->
+            () -> {
+              throw new IllegalStateException("no context");
+            });
 
     var held = world.get(careless.mutex("a").acquireAsync(LONG));
     held.onLost(reason -> note());

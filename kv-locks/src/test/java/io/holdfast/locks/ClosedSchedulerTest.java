@@ -73,12 +73,11 @@ class ClosedSchedulerTest {
       var held = locks.mutex("a").acquire(Duration.ofSeconds(LONG_SECONDS));
       threads.close();
       var added = new CompletableFuture<Boolean>();
-      held.onState(
-          first -> {
-            var other = new Thread(() -> held.onState(state -> {}), "adds-a-listener");
-            other.start();
-            added.complete(endsSoon(other));
-          });
+      held.onState(first -> {
+        var other = new Thread(() -> held.onState(state -> {}), "adds-a-listener");
+        other.start();
+        added.complete(endsSoon(other));
+      });
 
       assertTrue(added.get(LONG_SECONDS, TimeUnit.SECONDS), "the other thread waited for a lock");
       locks.closeAsync().get(LONG_SECONDS, TimeUnit.SECONDS);

@@ -37,12 +37,11 @@ class GuardedSectionTest {
         assertThrows(
             LockLostException.class,
             () ->
-                guarded(
-                    held -> {
-                      loseTheLock();
-                      assertTrue(Thread.currentThread().isInterrupted());
-                      throw new InterruptedException();
-                    }));
+                guarded(held -> {
+                  loseTheLock();
+                  assertTrue(Thread.currentThread().isInterrupted());
+                  throw new InterruptedException();
+                }));
 
     assertInstanceOf(HoldState.Lost.class, lost.state());
     assertInstanceOf(InterruptedException.class, lost.getSuppressed()[0]);
@@ -54,12 +53,11 @@ class GuardedSectionTest {
     assertThrows(
         LockLostException.class,
         () ->
-            guarded(
-                held -> {
-                  Thread.currentThread().interrupt();
-                  loseTheLock();
-                  return "done";
-                }));
+            guarded(held -> {
+              Thread.currentThread().interrupt();
+              loseTheLock();
+              return "done";
+            }));
 
     assertTrue(Thread.interrupted());
   }
@@ -69,11 +67,10 @@ class GuardedSectionTest {
     assertThrows(
         LockLostException.class,
         () ->
-            guarded(
-                held -> {
-                  loseTheLock();
-                  return "done";
-                }));
+            guarded(held -> {
+              loseTheLock();
+              return "done";
+            }));
   }
 
   @Test
@@ -81,20 +78,18 @@ class GuardedSectionTest {
     assertThrows(
         IOException.class,
         () ->
-            guarded(
-                held -> {
-                  throw new IOException("the task's own");
-                }));
+            guarded(held -> {
+              throw new IOException("the task's own");
+            }));
   }
 
   @Test
   void shouldAllowTheTaskToReleaseTheLock() throws InterruptedException {
     String result =
-        guarded(
-            held -> {
-              world.get(held.releaseAsync());
-              return "released early";
-            });
+        guarded(held -> {
+          world.get(held.releaseAsync());
+          return "released early";
+        });
 
     assertEquals("released early", result);
   }

@@ -102,11 +102,10 @@ class InterruptedWaitTest {
     clock.step(TTL.dividedBy(2).toNanos());
     link.cut();
 
-    interruptWhileItWaits(
-        unused -> {
-          held.ensureHeldFor(TTL.multipliedBy(44).dividedBy(100));
-          return "ensured";
-        });
+    interruptWhileItWaits(unused -> {
+      held.ensureHeldFor(TTL.multipliedBy(44).dividedBy(100));
+      return "ensured";
+    });
 
     assertTrue(held.held());
     link.heal();

@@ -53,11 +53,10 @@ class LeaseStatusTest {
   @Test
   void shouldNotifyListenersOfEachStateChangeAcrossLeases() {
     var states = new ArrayList<HoldState>();
-    alice.locks.onLease(
-        state -> {
-          states.add(state);
-          throw new IllegalStateException("a listener that fails is told of what follows");
-        });
+    alice.locks.onLease(state -> {
+      states.add(state);
+      throw new IllegalStateException("a listener that fails is told of what follows");
+    });
     alice.acquire("a");
     var first = alice.locks.lease().orElseThrow().lease();
 

@@ -405,10 +405,9 @@ class LockLossTest {
   void shouldCallTheNextListenerWhenOneThrowsAnError() {
     var held = alice.acquire("a");
     var told = new ArrayList<LossReason>();
-    held.onLost(
-        reason -> {
-          throw new AssertionError("thrown on purpose");
-        });
+    held.onLost(reason -> {
+      throw new AssertionError("thrown on purpose");
+    });
     held.onLost(told::add);
 
     alice.link.cut();

@@ -171,19 +171,17 @@ class LockMetersTest {
   /** A failing meter must neither lose a stored grant nor suppress a loss notification. */
   @Test
   void shouldGrantAndReleaseAlthoughTheRegistryThrows() {
-    checkWithMetersThat(
-        () -> {
-          throw new IllegalStateException("planted");
-        });
+    checkWithMetersThat(() -> {
+      throw new IllegalStateException("planted");
+    });
   }
 
   /** As if the registry had been compiled against another version of Micrometer. */
   @Test
   void shouldGrantAndReleaseWhenTheRegistryThrowsALinkageError() {
-    checkWithMetersThat(
-        () -> {
-          throw new NoSuchMethodError("planted");
-        });
+    checkWithMetersThat(() -> {
+      throw new NoSuchMethodError("planted");
+    });
   }
 
   private void checkWithMetersThat(Runnable fail) {

@@ -163,15 +163,14 @@ class LostViewTest {
 
   @Test
   void shouldNotLeakExpiredLocksThatAreNeverUnlocked() throws Exception {
-    onAnotherThread(
-        () -> {
-          var first = lockAndForget("first");
-          for (int i = 0; i < 40; i++) {
-            overrun();
-            lockAndForget("next-" + i);
-          }
-          assertCollected(first);
-        });
+    onAnotherThread(() -> {
+      var first = lockAndForget("first");
+      for (int i = 0; i < 40; i++) {
+        overrun();
+        lockAndForget("next-" + i);
+      }
+      assertCollected(first);
+    });
   }
 
   @Test

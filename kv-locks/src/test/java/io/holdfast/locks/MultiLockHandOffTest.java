@@ -86,11 +86,10 @@ class MultiLockHandOffTest {
   private boolean handOff(Callable<Boolean> wait, Runnable beforeRelease) throws Exception {
     var handed = new CompletableFuture<MultiHold>();
     var result =
-        new FutureTask<>(
-            () -> {
-              handed.complete(locks.multiLock("a", "b").acquire(LONG));
-              return wait.call();
-            });
+        new FutureTask<>(() -> {
+          handed.complete(locks.multiLock("a", "b").acquire(LONG));
+          return wait.call();
+        });
     var dispatcher = new Thread(result, "dispatcher");
     dispatcher.setDaemon(true);
     dispatcher.start();

@@ -155,15 +155,14 @@ class OverloadTest {
               locks
                   .multiLock("a" + i, "busy")
                   .acquireAsync(PATIENCE)
-                  .thenAccept(
-                      held -> {
-                        succeeded++;
-                        world.time.schedule(
-                            WORK,
-                            () -> {
-                              var unusedRelease = held.releaseAsync();
-                            });
-                      });
+                  .thenAccept(held -> {
+                    succeeded++;
+                    world.time.schedule(
+                        WORK,
+                        () -> {
+                          var unusedRelease = held.releaseAsync();
+                        });
+                  });
         });
 
     assertTrue(succeeded >= 0.7 * 4 * 110, succeeded / 4 + "/s of 110/s");
@@ -378,17 +377,16 @@ class OverloadTest {
             cancelAfter(patience, call);
           }
           var unused =
-              call.whenComplete(
-                  (held, error) -> {
-                    if (error != null) {
-                      failures.add(error);
-                    } else {
-                      // The first three seconds are the ramp.
-                      boolean inTime = world.time.elapsed().compareTo(deadline) <= 0;
-                      succeeded += inTime && i >= 3 * 3 * capacity ? 1 : 0;
-                      var unusedRelease = held.releaseAsync();
-                    }
-                  });
+              call.whenComplete((held, error) -> {
+                if (error != null) {
+                  failures.add(error);
+                } else {
+                  // The first three seconds are the ramp.
+                  boolean inTime = world.time.elapsed().compareTo(deadline) <= 0;
+                  succeeded += inTime && i >= 3 * 3 * capacity ? 1 : 0;
+                  var unusedRelease = held.releaseAsync();
+                }
+              });
         });
 
     world.time.advance(patience);
@@ -470,22 +468,19 @@ class OverloadTest {
     }
     whenGranted(call, granted, number);
     var unused =
-        call.thenAccept(
-            grant ->
-                succeeded +=
-                    grant.isPresent() && world.time.elapsed().compareTo(lastUseful) < 0 ? 1 : 0);
+        call.thenAccept(grant ->
+            succeeded +=
+                grant.isPresent() && world.time.elapsed().compareTo(lastUseful) < 0 ? 1 : 0);
   }
 
   private void whenGranted(
       CompletableFuture<Optional<Runnable>> call, List<Integer> order, int number) {
     var unused =
-        call.thenAccept(
-            grant ->
-                grant.ifPresent(
-                    release -> {
-                      order.add(number);
-                      world.time.schedule(WORK, release);
-                    }));
+        call.thenAccept(grant ->
+            grant.ifPresent(release -> {
+              order.add(number);
+              world.time.schedule(WORK, release);
+            }));
   }
 
   private void cancelAfter(Duration delay, CompletableFuture<?> call) {

@@ -35,11 +35,9 @@ class ParkedWaitersTest {
       var clients = Stream.of("a", "b", "c").map(world::client).toList();
       var locks =
           clients.stream()
-              .map(
-                  client ->
-                      Locks.on(
-                          client.store(),
-                          LocksOptions.on(client.scheduler()).random(random.split())))
+              .map(client ->
+                  Locks.on(
+                      client.store(), LocksOptions.on(client.scheduler()).random(random.split())))
               .toList();
       var patient = new ArrayList<CompletableFuture<?>>();
       for (int i = 0; i < 40; i++) {
@@ -49,10 +47,9 @@ class ParkedWaitersTest {
         var call =
             (i % 3 == 0 ? recipe.blocker() : recipe)
                 .tryAcquire(locks.get(client), timeout)
-                .thenAccept(
-                    grant ->
-                        grant.ifPresent(
-                            release -> world.time().schedule(Duration.ofMillis(300), release)));
+                .thenAccept(grant ->
+                    grant.ifPresent(
+                        release -> world.time().schedule(Duration.ofMillis(300), release)));
         if (waits && client > 0) {
           patient.add(call);
         }

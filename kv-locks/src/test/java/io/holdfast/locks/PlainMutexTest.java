@@ -148,22 +148,21 @@ class PlainMutexTest {
     var gets = new AtomicInteger();
 
     var turns =
-        takeTurns(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
-                    listings.incrementAndGet();
-                    return super.entriesAsync(filters);
-                  }
+        takeTurns(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+                listings.incrementAndGet();
+                return super.entriesAsync(filters);
+              }
 
-                  @Override
-                  public CompletionStage<Optional<Entry>> getAsync(
-                      String key, Consistency consistency) {
-                    gets.incrementAndGet();
-                    return super.getAsync(key, consistency);
-                  }
-                });
+              @Override
+              public CompletionStage<Optional<Entry>> getAsync(
+                  String key, Consistency consistency) {
+                gets.incrementAndGet();
+                return super.getAsync(key, consistency);
+              }
+            });
 
     assertEquals(0, listings.get());
     // Only conflicts and the first grants need a read.
@@ -175,14 +174,13 @@ class PlainMutexTest {
   @Test
   void shouldDetectAGrantWhenItsWatchEventIsLost() {
     var turns =
-        takeTurns(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public Watch watch(WatchOptions options, WatchListener listener) {
-                    return super.watch(options, withoutGrants(listener));
-                  }
-                });
+        takeTurns(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public Watch watch(WatchOptions options, WatchListener listener) {
+                return super.watch(options, withoutGrants(listener));
+              }
+            });
 
     assertEquals(turns.stream().sorted().distinct().toList(), turns);
   }
@@ -204,20 +202,19 @@ class PlainMutexTest {
     var conflict = new AlreadyExistsException("key 'lock.a' exists");
     var queued = new AtomicBoolean();
     var store =
-        plainStore(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public CompletionStage<Long> createAsync(
-                      String key, Bytes value, WriteOptions options) {
-                    if (!key.equals("lock.a")) {
-                      queued.set(true);
-                    }
-                    return queued.get()
-                        ? super.createAsync(key, value, options)
-                        : CompletableFuture.failedFuture(conflict);
-                  }
-                });
+        plainStore(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public CompletionStage<Long> createAsync(
+                  String key, Bytes value, WriteOptions options) {
+                if (!key.equals("lock.a")) {
+                  queued.set(true);
+                }
+                return queued.get()
+                    ? super.createAsync(key, value, options)
+                    : CompletableFuture.failedFuture(conflict);
+              }
+            });
 
     assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
   }
@@ -225,14 +222,13 @@ class PlainMutexTest {
   @Test
   void shouldReportTheHolderWhenAListingOmitsTheLockKey() {
     var store =
-        plainStore(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
-                    return CompletableFuture.completedFuture(new Listing<>(List.of(), 0));
-                  }
-                });
+        plainStore(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+                return CompletableFuture.completedFuture(new Listing<>(List.of(), 0));
+              }
+            });
     var locks = locksOn(store);
     var held = get(locks.mutex("a").acquireAsync(TTL));
 
@@ -243,15 +239,14 @@ class PlainMutexTest {
   @Test
   void shouldReturnEmptyFromTryAcquireWhenCreatingTheLockKeyConflicts() {
     var store =
-        plainStore(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public CompletionStage<Long> createAsync(
-                      String key, Bytes value, WriteOptions options) {
-                    return CompletableFuture.failedFuture(new AlreadyExistsException("exists"));
-                  }
-                });
+        plainStore(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public CompletionStage<Long> createAsync(
+                  String key, Bytes value, WriteOptions options) {
+                return CompletableFuture.failedFuture(new AlreadyExistsException("exists"));
+              }
+            });
 
     assertEquals(Optional.empty(), get(locksOn(store).mutex("a").tryAcquireAsync()));
   }
@@ -265,27 +260,26 @@ class PlainMutexTest {
     var reply = new CompletableFuture<Long>();
     var loseReply = new AtomicBoolean(true);
     var store =
-        plainStore(
-            bucket ->
-                new ForwardingBucket(bucket) {
-                  @Override
-                  public Watch watch(WatchOptions options, WatchListener listener) {
-                    return super.watch(options, ignoringTheEnd(listener));
-                  }
+        plainStore(bucket ->
+            new ForwardingBucket(bucket) {
+              @Override
+              public Watch watch(WatchOptions options, WatchListener listener) {
+                return super.watch(options, ignoringTheEnd(listener));
+              }
 
-                  @Override
-                  public CompletionStage<Long> updateAsync(
-                      String key, Bytes value, long revision, WriteOptions options) {
-                    if (!loseReply.getAndSet(false)) {
-                      return super.updateAsync(key, value, revision, options);
-                    }
-                    var unused =
-                        server
-                            .bucketAsync("locks")
-                            .thenCompose(locks -> locks.putAsync("lock.a", Bytes.EMPTY, options));
-                    return reply;
-                  }
-                });
+              @Override
+              public CompletionStage<Long> updateAsync(
+                  String key, Bytes value, long revision, WriteOptions options) {
+                if (!loseReply.getAndSet(false)) {
+                  return super.updateAsync(key, value, revision, options);
+                }
+                var unused =
+                    server
+                        .bucketAsync("locks")
+                        .thenCompose(locks -> locks.putAsync("lock.a", Bytes.EMPTY, options));
+                return reply;
+              }
+            });
     var waiting = locksOn(store).mutex("a").acquireAsync(LONG);
     world.time().advance(Duration.ofMillis(200));
     get(first.releaseAsync());
@@ -321,11 +315,10 @@ class PlainMutexTest {
         turns.add(
             mutex
                 .acquireAsync(LONG)
-                .thenCompose(
-                    held -> {
-                      tokens.add(held.token());
-                      return held.releaseAsync();
-                    }));
+                .thenCompose(held -> {
+                  tokens.add(held.token());
+                  return held.releaseAsync();
+                }));
       }
     }
     turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
@@ -382,11 +375,10 @@ class PlainMutexTest {
     var unused =
         mutex
             .acquireAsync(LONG)
-            .thenAccept(
-                held -> {
-                  rounds++;
-                  bob.scheduler().schedule(Duration.ofMillis(1), () -> comeBack(held, mutex));
-                });
+            .thenAccept(held -> {
+              rounds++;
+              bob.scheduler().schedule(Duration.ofMillis(1), () -> comeBack(held, mutex));
+            });
   }
 
   private void comeBack(MutexHandle held, Mutex mutex) {

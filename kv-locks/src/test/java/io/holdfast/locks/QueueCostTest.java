@@ -94,13 +94,11 @@ class QueueCostTest {
       calls.add(
           recipe
               .tryAcquire(clients.get(i % clientCount).locks, served ? LONG : TTL)
-              .thenAccept(
-                  grant ->
-                      grant.ifPresent(
-                          release -> {
-                            order.add(place);
-                            release.run();
-                          })));
+              .thenAccept(grant ->
+                  grant.ifPresent(release -> {
+                    order.add(place);
+                    release.run();
+                  })));
       world.settle();
     }
     world.time.advance(Duration.ofSeconds(15));

@@ -408,10 +408,9 @@ class ReadWriteLockTest {
 
     world.get(holder.releaseAsync());
 
-    waiting.forEach(
-        each -> {
-          var unused = each.thenCompose(Hold::releaseAsync);
-        });
+    waiting.forEach(each -> {
+      var unused = each.thenCompose(Hold::releaseAsync);
+    });
     waiting.forEach(each -> assertTrue(world.get(each).token().isAfter(holder.token())));
     assertTrue(world.time.elapsed().compareTo(Duration.ofSeconds(1)) < 0, "by events alone");
   }

@@ -42,13 +42,11 @@ enum Recipe {
   private static <H> CompletableFuture<Optional<Runnable>> release(
       CompletableFuture<Optional<H>> grant, Function<H, CompletableFuture<?>> release) {
     CompletableFuture<Optional<Runnable>> call =
-        grant.thenApply(
-            result ->
-                result.map(
-                    hold ->
-                        () -> {
-                          var unused = release.apply(hold);
-                        }));
+        grant.thenApply(result ->
+            result.map(hold ->
+                () -> {
+                  var unused = release.apply(hold);
+                }));
     var unused = call.whenComplete((result, error) -> grant.cancel(false));
     return call;
   }

@@ -79,11 +79,10 @@ class SemaphoreTest {
       int place = i;
       turns.add(
           queue(two(i % 2 == 0 ? alice : bob))
-              .thenCompose(
-                  turn -> {
-                    order.add(place);
-                    return turn.releaseAsync();
-                  }));
+              .thenCompose(turn -> {
+                order.add(place);
+                return turn.releaseAsync();
+              }));
     }
 
     world.get(held.get(0).releaseAsync());

@@ -89,11 +89,10 @@ class ThreadOwnedLockTest {
         assertThrows(
             ExecutionException.class,
             () ->
-                onAnotherThread(
-                    () -> {
-                      lock.unlock();
-                      return "unlocked";
-                    }));
+                onAnotherThread(() -> {
+                  lock.unlock();
+                  return "unlocked";
+                }));
 
     assertTrue(refusal.getCause() instanceof LockOwnershipException, refusal.toString());
     assertTrue(
@@ -182,13 +181,12 @@ class ThreadOwnedLockTest {
     // https://github.com/spring-projects/spring-integration/issues/11409
     var held = others.mutex("a").acquire(LONG);
     var waiter =
-        new FutureTask<>(
-            () -> {
-              lock.lock();
-              boolean interrupted = Thread.interrupted();
-              lock.unlock();
-              return interrupted;
-            });
+        new FutureTask<>(() -> {
+          lock.lock();
+          boolean interrupted = Thread.interrupted();
+          lock.unlock();
+          return interrupted;
+        });
     var thread = new Thread(waiter, "waiter");
     thread.start();
     Eventually.until(LONG, "a waiter", () -> others.statusAsync("a").join().waiters().size() == 1);

@@ -109,11 +109,10 @@ class ThreadOwnedReadWriteLockTest {
     write.lock();
 
     var other =
-        CompletableFuture.supplyAsync(
-            () -> {
-              assertThrows(LockOwnershipException.class, write::unlock);
-              return read.tryLock() || write.tryLock() || write.isHeldByCurrentThread();
-            });
+        CompletableFuture.supplyAsync(() -> {
+          assertThrows(LockOwnershipException.class, write::unlock);
+          return read.tryLock() || write.tryLock() || write.isHeldByCurrentThread();
+        });
 
     assertFalse(other.join());
     write.unlock();

@@ -254,16 +254,15 @@ class WaitingCallersTest {
         unfinished++;
         var call = way.acquire.apply(locks, timeout);
         var unused =
-            call.whenComplete(
-                (held, error) -> {
-                  unfinished--;
-                  check(world.time.elapsed().compareTo(deadline) <= 0, "a call ended late");
-                  if (error == null) {
-                    use(held, way.share, hold);
-                  } else {
-                    check(isExpected(Waiting.causeOf(error)), error.toString());
-                  }
-                });
+            call.whenComplete((held, error) -> {
+              unfinished--;
+              check(world.time.elapsed().compareTo(deadline) <= 0, "a call ended late");
+              if (error == null) {
+                use(held, way.share, hold);
+              } else {
+                check(isExpected(Waiting.causeOf(error)), error.toString());
+              }
+            });
         return call;
       }
 
@@ -283,28 +282,24 @@ class WaitingCallersTest {
         world.time.schedule(race, () -> lastTurn[0] = grants + unfinished);
         var unused =
             call(kind.ways().get(withValue ? 2 : 0), FOREVER, hold)
-                .thenAccept(
-                    held -> {
-                      check(earlier.element().plus(race).compareTo(began) >= 0, "out of order");
-                      earlier.remove(began);
-                      check(
-                          !ownTicket || grants - 1 <= lastTurn[0],
-                          "a patient caller lost its turn");
-                      if (kind == Kind.MUTEX) {
-                        checkValue(withValue);
-                      }
-                    });
+                .thenAccept(held -> {
+                  check(earlier.element().plus(race).compareTo(began) >= 0, "out of order");
+                  earlier.remove(began);
+                  check(!ownTicket || grants - 1 <= lastTurn[0], "a patient caller lost its turn");
+                  if (kind == Kind.MUTEX) {
+                    checkValue(withValue);
+                  }
+                });
       }
 
       private void checkValue(boolean expected) {
         var unused =
             locks
                 .holderAsync("a")
-                .thenAccept(
-                    holder ->
-                        check(
-                            holder.orElseThrow().value().isEmpty() != expected,
-                            "another caller's value"));
+                .thenAccept(holder ->
+                    check(
+                        holder.orElseThrow().value().isEmpty() != expected,
+                        "another caller's value"));
       }
 
       private boolean isExpected(Throwable error) {

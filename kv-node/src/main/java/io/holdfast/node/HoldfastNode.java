@@ -147,9 +147,8 @@ public final class HoldfastNode implements AutoCloseable {
    */
   public Optional<String> httpUrl() {
     return Optional.ofNullable(http)
-        .map(
-            pages ->
-                pages.scheme() + "://" + hostOf(pages.address()) + ":" + pages.address().getPort());
+        .map(pages ->
+            pages.scheme() + "://" + hostOf(pages.address()) + ":" + pages.address().getPort());
   }
 
   /**

@@ -82,11 +82,10 @@ final class MonitoringEndpoints {
       return now(Answer.text(503, "not ready: " + expired.get()));
     }
     CompletionStage<Void> ready = store.readiness();
-    return ready.handle(
-        (nothing, failure) ->
-            failure == null
-                ? Answer.text(200, "ready")
-                : Answer.text(503, "not ready: " + full() + reason(failure)));
+    return ready.handle((nothing, failure) ->
+        failure == null
+            ? Answer.text(200, "ready")
+            : Answer.text(503, "not ready: " + full() + reason(failure)));
   }
 
   private String full() {

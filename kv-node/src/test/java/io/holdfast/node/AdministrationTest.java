@@ -112,12 +112,11 @@ class AdministrationTest {
     // The store registers its first meter before it loads its data.
     meters
         .config()
-        .onMeterAdded(
-            meter -> {
-              if (whileStarting.isEmpty()) {
-                whileStarting.addAll(List.of(status(http, "/healthz"), status(http, "/readyz")));
-              }
-            });
+        .onMeterAdded(meter -> {
+          if (whileStarting.isEmpty()) {
+            whileStarting.addAll(List.of(status(http, "/healthz"), status(http, "/readyz")));
+          }
+        });
 
     try (var node =
         HoldfastNode.builder()

@@ -146,11 +146,10 @@ class ClusterBirthTest {
 
     open("n3", "one", options("n3").begin());
     String end =
-        TestCluster.endOf(
-            () -> {
-              open("n2", "empty", options("n2").begin());
-              return store("n2");
-            });
+        TestCluster.endOf(() -> {
+          open("n2", "empty", options("n2").begin());
+          return store("n2");
+        });
 
     assertTrue(end.contains("cluster heal"), end);
     assertTrue(refusal(store("n3")).contains("try again"), refusal(store("n3")));

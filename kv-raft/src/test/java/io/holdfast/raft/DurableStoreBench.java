@@ -114,13 +114,12 @@ final class DurableStoreBench {
       places.acquire();
       var answer = store.submit(put(i));
       var unused =
-          answer.whenComplete(
-              (outcome, failure) -> {
-                if (failure != null) {
-                  failed.increment();
-                }
-                places.release();
-              });
+          answer.whenComplete((outcome, failure) -> {
+            if (failure != null) {
+              failed.increment();
+            }
+            places.release();
+          });
     }
     places.acquire(limit);
     long took = System.nanoTime() - begin;

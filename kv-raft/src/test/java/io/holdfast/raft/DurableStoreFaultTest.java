@@ -133,11 +133,10 @@ class DurableStoreFaultTest {
     var options =
         DurableStoreOptions.at(folder)
             .disk(disk)
-            .onFatal(
-                cause -> {
-                  fatal.add(cause);
-                  answeredWhenTold.set(writes.get(0).isDone());
-                })
+            .onFatal(cause -> {
+              fatal.add(cause);
+              answeredWhenTold.set(writes.get(0).isDone());
+            })
             .build();
     try (var store = DurableStore.open(options, opener())) {
       store.createBucket(BucketConfig.of("data"));

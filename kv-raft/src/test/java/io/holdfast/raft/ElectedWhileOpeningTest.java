@@ -30,12 +30,11 @@ class ElectedWhileOpeningTest {
           }
         };
     try (var cluster = new TestCluster(folder, 1)) {
-      cluster.openGroupsWith(
-          (settings, storage, link, background, replica) -> {
-            var group = ConsensusGroup.open(settings, storage, link, background, observe(replica));
-            assertDoesNotThrow(() -> Eventually.within(TestCluster.LONG, batchesWhenElected));
-            return group;
-          });
+      cluster.openGroupsWith((settings, storage, link, background, replica) -> {
+        var group = ConsensusGroup.open(settings, storage, link, background, observe(replica));
+        assertDoesNotThrow(() -> Eventually.within(TestCluster.LONG, batchesWhenElected));
+        return group;
+      });
 
       cluster.begin(options -> options.listener(listener));
 

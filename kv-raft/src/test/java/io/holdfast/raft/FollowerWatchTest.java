@@ -33,10 +33,8 @@ class FollowerWatchTest {
   @Test
   void shouldNotifyWatchersWithoutAHeartbeatOrALaterWrite(@TempDir Path folder) throws Exception {
     try (var nodes = new TestCluster(folder, 3, Duration.ofSeconds(3))) {
-      nodes.openGroupsWith(
-          (settings, storage, link, background, replica) ->
-              ConsensusGroup.open(
-                  settings, storage, new CommitHidingLink(link), background, replica));
+      nodes.openGroupsWith((settings, storage, link, background, replica) ->
+          ConsensusGroup.open(settings, storage, new CommitHidingLink(link), background, replica));
       nodes.begin(options -> options);
       once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
       long first = nodes.store(1).bucket("B").put("k", "first");

@@ -254,12 +254,11 @@ class MembershipTest {
     assertTrue(message(refused).contains("another directory has joined"), message(refused));
     // It is not admitted as a returning member either.
     String end =
-        TestCluster.endOf(
-            () -> {
-              var alone = ClusterOptions.of("n4", Map.of("n4", at("n4")));
-              open("n4", folder.resolve("wiped"), alone);
-              return store("n4");
-            });
+        TestCluster.endOf(() -> {
+          var alone = ClusterOptions.of("n4", Map.of("n4", at("n4")));
+          open("n4", folder.resolve("wiped"), alone);
+          return store("n4");
+        });
     assertTrue(end.contains("cluster heal"), end);
     assertThrows(
         DirectoryRefusedException.class,
@@ -391,11 +390,10 @@ class MembershipTest {
         "n1",
         status ->
             status.nodes().stream()
-                .anyMatch(
-                    node ->
-                        node.name().equals(moving)
-                            && node.address().equals(address("n5"))
-                            && node.answers()));
+                .anyMatch(node ->
+                    node.name().equals(moving)
+                        && node.address().equals(address("n5"))
+                        && node.answers()));
     once(() -> store(moving).bucket("B").put("k", "v"));
   }
 

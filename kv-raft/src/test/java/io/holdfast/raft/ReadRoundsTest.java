@@ -97,11 +97,10 @@ class ReadRoundsTest {
     replaceLeaderSecretly();
     long replies = peers.directReplies() + peers.otherReplies();
     // As if the follower had voted, but not yet been told that its leader is gone.
-    peers.route(
-        (from, to, request) ->
-            from == follower && request instanceof ReadIndexRequest
-                ? leader
-                : cutOff(from, to, request));
+    peers.route((from, to, request) ->
+        from == follower && request instanceof ReadIndexRequest
+            ? leader
+            : cutOff(from, to, request));
 
     CompletableFuture<String> read = readLater(follower);
     Eventually.until(
@@ -142,14 +141,13 @@ class ReadRoundsTest {
   void shouldNotConfirmADeposedLeadersOwnRead() throws Exception {
     replaceLeaderSecretly();
     var sent = new AtomicInteger();
-    peers.route(
-        (from, to, request) -> {
-          if (from == leader && isHeartbeat(request) && isForRead(request)) {
-            sent.incrementAndGet();
-            return to;
-          }
-          return cutOff(from, to, request);
-        });
+    peers.route((from, to, request) -> {
+      if (from == leader && isHeartbeat(request) && isForRead(request)) {
+        sent.incrementAndGet();
+        return to;
+      }
+      return cutOff(from, to, request);
+    });
 
     CompletableFuture<String> read = readLater(leader);
     Eventually.until(LONG, "several rounds", () -> read.isDone() || sent.get() > 10);
@@ -260,13 +258,12 @@ class ReadRoundsTest {
   private void changeLeaderUntilTheFollowerKnows() throws Exception {
     makeTheThirdNodeElectable();
     var appends = new AtomicInteger();
-    peers.route(
-        (from, to, request) -> {
-          if (from == third && to == follower && request instanceof AppendEntriesRequest) {
-            appends.incrementAndGet();
-          }
-          return withholdFromFollower(from, to, request);
-        });
+    peers.route((from, to, request) -> {
+      if (from == third && to == follower && request instanceof AppendEntriesRequest) {
+        appends.incrementAndGet();
+      }
+      return withholdFromFollower(from, to, request);
+    });
     peers.depose(leader, third);
     Eventually.until(LONG, "the new leader at the follower", () -> appends.get() > 2);
   }
@@ -274,13 +271,12 @@ class ReadRoundsTest {
   private AtomicInteger blockAppendsAndCountReads() {
     // From here on, only the reply to a read reports commits to the follower.
     var reads = new AtomicInteger();
-    peers.route(
-        (from, to, request) -> {
-          if (from == follower && request instanceof ReadIndexRequest) {
-            reads.incrementAndGet();
-          }
-          return to == follower && request instanceof AppendEntriesRequest ? NOBODY : to;
-        });
+    peers.route((from, to, request) -> {
+      if (from == follower && request instanceof ReadIndexRequest) {
+        reads.incrementAndGet();
+      }
+      return to == follower && request instanceof AppendEntriesRequest ? NOBODY : to;
+    });
     return reads;
   }
 }

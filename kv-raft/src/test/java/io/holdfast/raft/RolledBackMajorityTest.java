@@ -42,11 +42,10 @@ class RolledBackMajorityTest {
       TestCluster.putOrFind(bucket, "colour", "after");
 
       String end =
-          TestCluster.endOf(
-              () -> {
-                cluster.open(1, options -> options);
-                return cluster.store(1);
-              });
+          TestCluster.endOf(() -> {
+            cluster.open(1, options -> options);
+            return cluster.store(1);
+          });
 
       assertTrue(end.contains("history conflicts") && end.contains("holdfast recover"), end);
       assertEquals("after", once(() -> bucket.get("colour")).orElseThrow().value().utf8());

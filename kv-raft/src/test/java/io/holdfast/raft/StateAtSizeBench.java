@@ -108,15 +108,14 @@ final class StateAtSizeBench {
     var unused =
         store
             .submit(command(key))
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure != null) {
-                    failure.printStackTrace();
-                    Runtime.getRuntime().halt(1);
-                  }
-                  gaps.acknowledged(snapshots.writing.get());
-                  places.release();
-                });
+            .whenComplete((outcome, failure) -> {
+              if (failure != null) {
+                failure.printStackTrace();
+                Runtime.getRuntime().halt(1);
+              }
+              gaps.acknowledged(snapshots.writing.get());
+              places.release();
+            });
   }
 
   private void settle() throws InterruptedException {

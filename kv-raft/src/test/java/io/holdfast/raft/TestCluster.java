@@ -143,14 +143,13 @@ final class TestCluster implements AutoCloseable {
 
   /** Writes a unique key. After an unknown outcome it reads the key, as the error advises. */
   static long putOrFind(Bucket bucket, String key, String value) throws Exception {
-    return once(
-        () -> {
-          try {
-            return bucket.put(key, value);
-          } catch (IndeterminateException unknown) {
-            return once(() -> bucket.get(key).map(Entry::revision)).orElse(-1L);
-          }
-        });
+    return once(() -> {
+      try {
+        return bucket.put(key, value);
+      } catch (IndeterminateException unknown) {
+        return once(() -> bucket.get(key).map(Entry::revision)).orElse(-1L);
+      }
+    });
   }
 
   /** Returns the error of a node that the others refuse. It stops while it opens, or soon after. */

@@ -261,12 +261,11 @@ final class DefaultJobs implements Jobs, LocalJobs {
 
   private CompletableFuture<Void> awaitShutdown(Duration limit, CompletableFuture<Void> shutdown) {
     return within(limit, shutdown)
-        .thenAccept(
-            inTime -> {
-              if (!inTime) {
-                warnOfTimeout();
-              }
-            });
+        .thenAccept(inTime -> {
+          if (!inTime) {
+            warnOfTimeout();
+          }
+        });
   }
 
   private static void warnOfTimeout() {
@@ -282,14 +281,13 @@ final class DefaultJobs implements Jobs, LocalJobs {
     var unused =
         openBucket()
             .thenCompose(Successors::respectDrainLocks)
-            .whenComplete(
-                (ready, error) -> {
-                  if (error == null && ready) {
-                    var unusedResignation = resign();
-                  } else {
-                    scheduler.schedule(HAND_OVER_INTERVAL, () -> handOver(idle));
-                  }
-                });
+            .whenComplete((ready, error) -> {
+              if (error == null && ready) {
+                var unusedResignation = resign();
+              } else {
+                scheduler.schedule(HAND_OVER_INTERVAL, () -> handOver(idle));
+              }
+            });
   }
 
   /** Completes with true when {@code step} does, or with false when the timeout expires. */
@@ -298,15 +296,14 @@ final class DefaultJobs implements Jobs, LocalJobs {
     Duration delay = Durations.min(timeout, MAX_DELAY);
     var end = scheduler.schedule(delay, () -> inTime.complete(false));
     var unused =
-        step.whenComplete(
-            (done, failure) -> {
-              end.cancel();
-              if (failure == null) {
-                inTime.complete(true);
-              } else {
-                inTime.completeExceptionally(failure);
-              }
-            });
+        step.whenComplete((done, failure) -> {
+          end.cancel();
+          if (failure == null) {
+            inTime.complete(true);
+          } else {
+            inTime.completeExceptionally(failure);
+          }
+        });
     return inTime;
   }
 
@@ -325,24 +322,21 @@ final class DefaultJobs implements Jobs, LocalJobs {
     var unused =
         within(options.closeTimeout().dividedBy(2), spreading == null ? idle : spreading.leave())
             .thenCompose(ended -> spreading == null ? resign() : spreading.closeAsync())
-            .thenCompose(
-                resigned ->
-                    CompletableFuture.allOf(
-                        elections.drainAsync(Duration.ZERO), drainLocks.closeAsync()))
-            .thenAccept(
-                drained -> {
-                  elections.close();
-                  supervisor.close();
-                  whenClosed.run();
-                })
-            .whenComplete(
-                (closed, failure) -> {
-                  if (failure == null) {
-                    left.complete(null);
-                  } else {
-                    left.completeExceptionally(failure);
-                  }
-                });
+            .thenCompose(resigned ->
+                CompletableFuture.allOf(
+                    elections.drainAsync(Duration.ZERO), drainLocks.closeAsync()))
+            .thenAccept(drained -> {
+              elections.close();
+              supervisor.close();
+              whenClosed.run();
+            })
+            .whenComplete((closed, failure) -> {
+              if (failure == null) {
+                left.complete(null);
+              } else {
+                left.completeExceptionally(failure);
+              }
+            });
     return left;
   }
 

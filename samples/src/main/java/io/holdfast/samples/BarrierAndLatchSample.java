@@ -45,11 +45,10 @@ public final class BarrierAndLatchSample {
         String from = ACCOUNTS.get(i);
         String to = ACCOUNTS.get((i + 1) % ACCOUNTS.size());
         work.add(
-            depositors.submit(
-                () -> {
-                  depositor(store, bank, from, to);
-                  return null;
-                }));
+            depositors.submit(() -> {
+              depositor(store, bank, from, to);
+              return null;
+            }));
       }
       boolean done = closeBooks(locks);
       for (var each : work) {

@@ -55,12 +55,11 @@ class SamplesTest {
           node.url().orElseThrow(),
           storage,
           pool ->
-              assertDoesNotThrow(
-                  () ->
-                      Eventually.until(
-                          Duration.ofSeconds(30),
-                          "the pool has 16 threads",
-                          () -> pool.getCorePoolSize() == 16)));
+              assertDoesNotThrow(() ->
+                  Eventually.until(
+                      Duration.ofSeconds(30),
+                      "the pool has 16 threads",
+                      () -> pool.getCorePoolSize() == 16)));
 
       assertEquals(
           Bytes.utf8("paid"), node.store().bucket("sample-orders").get("42").orElseThrow().value());

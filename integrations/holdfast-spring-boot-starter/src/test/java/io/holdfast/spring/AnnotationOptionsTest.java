@@ -179,19 +179,18 @@ class AnnotationOptionsTest {
 
   @Test
   void shouldPutTheInnermostLockAndItsTokenInTheLoggingMdc() throws Throwable {
-    RealMdc.during(
-        () -> {
-          service.item(
-              3,
-              () -> {
-                assertEquals("item:4", service.item(4, () -> MDC.get("holdfast.lock")));
-                assertEquals("item:3", MDC.get("holdfast.lock"));
-                assertEquals(CurrentToken.get().toString(), MDC.get("holdfast.token"));
-                return 1;
-              });
-          assertNull(MDC.get("holdfast.lock"));
-          assertNull(MDC.get("holdfast.token"));
-        });
+    RealMdc.during(() -> {
+      service.item(
+          3,
+          () -> {
+            assertEquals("item:4", service.item(4, () -> MDC.get("holdfast.lock")));
+            assertEquals("item:3", MDC.get("holdfast.lock"));
+            assertEquals(CurrentToken.get().toString(), MDC.get("holdfast.token"));
+            return 1;
+          });
+      assertNull(MDC.get("holdfast.lock"));
+      assertNull(MDC.get("holdfast.token"));
+    });
   }
 
   @Test

@@ -193,12 +193,11 @@ class DistributedLockTest {
 
   @Test
   void theLockLastsUntilTheCallersTransactionEnds() throws Exception {
-    orders.inTransaction(
-        () -> {
-          orders.save();
-          orders.save();
-          return null;
-        });
+    orders.inTransaction(() -> {
+      orders.save();
+      orders.save();
+      return null;
+    });
     assertEquals(List.of("begin false", "save", "save", "commit true"), transactions);
     assertFalse(held("tx"));
   }
@@ -208,19 +207,18 @@ class DistributedLockTest {
     assertThrows(
         LockLostException.class,
         () ->
-            orders.inTransaction(
-                () -> {
-                  orders.save();
-                  locks.evict("shop:tx", locks.holder("shop:tx").orElseThrow());
-                  assertThrows(
-                      LockLostException.class,
-                      () -> {
-                        while (orders.with("tx", () -> true)) {
-                          Thread.sleep(20);
-                        }
-                      });
-                  return null;
-                }));
+            orders.inTransaction(() -> {
+              orders.save();
+              locks.evict("shop:tx", locks.holder("shop:tx").orElseThrow());
+              assertThrows(
+                  LockLostException.class,
+                  () -> {
+                    while (orders.with("tx", () -> true)) {
+                      Thread.sleep(20);
+                    }
+                  });
+              return null;
+            }));
     assertEquals(List.of("begin false", "save", "rollback"), transactions);
   }
 

@@ -29,15 +29,14 @@ class SpreadWorkTest {
       return arguments ->
           partitions
               .of("tenants", List.of("acme"))
-              .run(
-                  (tenant, hold) -> {
-                    events.add("works");
-                    try {
-                      new CountDownLatch(1).await();
-                    } finally {
-                      events.add("returns, held: " + hold.held());
-                    }
-                  });
+              .run((tenant, hold) -> {
+                events.add("works");
+                try {
+                  new CountDownLatch(1).await();
+                } finally {
+                  events.add("returns, held: " + hold.held());
+                }
+              });
     }
 
     @Override

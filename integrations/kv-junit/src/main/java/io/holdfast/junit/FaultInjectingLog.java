@@ -54,21 +54,19 @@ final class FaultInjectingLog implements CommandLog {
 
   void delayNextWrite(String bucket, Duration time) {
     next(bucket)
-        .add(
-            write -> {
-              submitLater(time, write);
-              return indeterminate();
-            });
+        .add(write -> {
+          submitLater(time, write);
+          return indeterminate();
+        });
   }
 
   void duplicateNextWrite(String bucket, Duration later) {
     next(bucket)
-        .add(
-            write -> {
-              Command numbered = numbered(write);
-              submitLater(later, numbered);
-              return log.submit(numbered);
-            });
+        .add(write -> {
+          Command numbered = numbered(write);
+          submitLater(later, numbered);
+          return log.submit(numbered);
+        });
   }
 
   /** Submits a write after a delay and discards the reply. */

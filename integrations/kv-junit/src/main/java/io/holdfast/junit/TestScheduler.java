@@ -63,14 +63,13 @@ final class TestScheduler implements Scheduler, AutoCloseable {
   @Override
   public synchronized void execute(Runnable task) {
     int begun = round;
-    threads.execute(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            ended(begun);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        ended(begun);
+      }
+    });
     running++;
   }
 

@@ -80,14 +80,13 @@ class HoldfastTimeTest {
   void shouldAdvanceWhileAListenerBlocksOnATimer(Locks locks, HoldfastTime time) throws Exception {
     var lost = locks.mutex("a").acquire(LONG);
     var done = new CompletableFuture<Duration>();
-    lost.onLost(
-        reason -> {
-          long begun = time.clock().nanos();
-          var later = new CompletableFuture<Void>();
-          time.schedule(Duration.ofMinutes(10), () -> later.complete(null));
-          later.join();
-          done.complete(Duration.ofNanos(time.clock().nanos() - begun));
-        });
+    lost.onLost(reason -> {
+      long begun = time.clock().nanos();
+      var later = new CompletableFuture<Void>();
+      time.schedule(Duration.ofMinutes(10), () -> later.complete(null));
+      later.join();
+      done.complete(Duration.ofNanos(time.clock().nanos() - begun));
+    });
     time.pause(Duration.ofMinutes(1));
 
     time.advance(Duration.ofMinutes(10));

@@ -121,19 +121,17 @@ abstract class LocksContract {
             locks
                 .mutex(name)
                 .acquireAsync(LONG)
-                .thenCompose(
-                    held -> {
-                      assertEquals(1, inside.incrementAndGet(), "how many are inside");
-                      tokens.add(held.token());
-                      return locks.statusAsync(name).thenCompose(seen -> leave(held, seen, inside));
-                    });
+                .thenCompose(held -> {
+                  assertEquals(1, inside.incrementAndGet(), "how many are inside");
+                  tokens.add(held.token());
+                  return locks.statusAsync(name).thenCompose(seen -> leave(held, seen, inside));
+                });
         all.add(visit);
         var unused =
-            visit.exceptionally(
-                error -> {
-                  firstFailure.completeExceptionally(error);
-                  return null;
-                });
+            visit.exceptionally(error -> {
+              firstFailure.completeExceptionally(error);
+              return null;
+            });
       }
     }
 
@@ -274,11 +272,10 @@ abstract class LocksContract {
     var worker = Executors.newSingleThreadExecutor();
     try {
       var unused =
-          worker.submit(
-              () -> {
-                alice.mutex(name).acquire(LONG);
-                return alice.mutex(name + "2").acquire(LONG);
-              });
+          worker.submit(() -> {
+            alice.mutex(name).acquire(LONG);
+            return alice.mutex(name + "2").acquire(LONG);
+          });
 
       Eventually.until(LONG, "a holder who waits", () -> carol.waitChain(name).links().size() == 2);
 
@@ -374,11 +371,10 @@ abstract class LocksContract {
     var unrelated = bob.mutex(name + "-unrelated").acquire(LONG);
     var first = alice.mutex(name).acquire(LONG);
     var turns =
-        Stream.generate(
-                () ->
-                    bob.mutex(name)
-                        .acquireAsync(Duration.ofMinutes(5))
-                        .thenCompose(MutexHandle::releaseAsync))
+        Stream.generate(() ->
+                bob.mutex(name)
+                    .acquireAsync(Duration.ofMinutes(5))
+                    .thenCompose(MutexHandle::releaseAsync))
             .limit(1_000)
             .toList();
     awaitWaiters(ownsKeys() ? 1_000 : 8);

@@ -125,12 +125,11 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   public static FencingToken currentToken() {
     return ThreadTasks.innermost()
         .map(TaskHold::token)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "thread '"
-                        + Thread.currentThread().getName()
-                        + "' is not running a task under a Holdfast lock"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "thread '"
+                    + Thread.currentThread().getName()
+                    + "' is not running a task under a Holdfast lock"));
   }
 
   /**

@@ -172,14 +172,13 @@ final class TaskHold {
       return CompletableFuture.completedFuture(true);
     }
     return own.expireIn(Duration.ofNanos(minimumEndNanos - nanos()))
-        .whenComplete(
-            (written, error) -> {
-              if (error != null
-                  && !(Waiting.causeOf(error) instanceof StoreClosedException)
-                  && maximumEndNanos - nanos() > 0) {
-                context.options.scheduler().schedule(backoff.next(), () -> retry(backoff));
-              }
-            });
+        .whenComplete((written, error) -> {
+          if (error != null
+              && !(Waiting.causeOf(error) instanceof StoreClosedException)
+              && maximumEndNanos - nanos() > 0) {
+            context.options.scheduler().schedule(backoff.next(), () -> retry(backoff));
+          }
+        });
   }
 
   private void retry(Backoff backoff) {

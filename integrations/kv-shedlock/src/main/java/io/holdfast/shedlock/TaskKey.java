@@ -61,22 +61,19 @@ final class TaskKey {
         known == UNKNOWN
             ? readAndWrite(ttl)
             : write(known, ttl)
-                .exceptionallyCompose(
-                    error ->
-                        Waiting.causeOf(error) instanceof WrongRevisionException
-                            ? readAndWrite(ttl)
-                            : CompletableFuture.failedStage(error));
+                .exceptionallyCompose(error ->
+                    Waiting.causeOf(error) instanceof WrongRevisionException
+                        ? readAndWrite(ttl)
+                        : CompletableFuture.failedStage(error));
     return written
-        .thenApply(
-            latest -> {
-              revision = latest;
-              return true;
-            })
-        .exceptionallyCompose(
-            error ->
-                Waiting.causeOf(error) instanceof AlreadyExistsException
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(error))
+        .thenApply(latest -> {
+          revision = latest;
+          return true;
+        })
+        .exceptionallyCompose(error ->
+            Waiting.causeOf(error) instanceof AlreadyExistsException
+                ? CompletableFuture.completedStage(false)
+                : CompletableFuture.failedStage(error))
         .toCompletableFuture();
   }
 
@@ -109,10 +106,9 @@ final class TaskKey {
             .then(new Operation.Purge(key, Headers.NONE, MARKER));
     return bucket
         .commitAsync(purge.build())
-        .thenCompose(
-            result ->
-                result instanceof Transaction.Result.Committed
-                    ? CompletableFuture.completedStage(ABSENT)
-                    : readAndWrite(Duration.ZERO));
+        .thenCompose(result ->
+            result instanceof Transaction.Result.Committed
+                ? CompletableFuture.completedStage(ABSENT)
+                : readAndWrite(Duration.ZERO));
   }
 }

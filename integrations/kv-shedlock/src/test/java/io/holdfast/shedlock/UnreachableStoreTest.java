@@ -53,11 +53,10 @@ class UnreachableStoreTest {
 
     var caller = new AtomicReference<Thread>();
     var answer =
-        CompletableFuture.supplyAsync(
-            () -> {
-              caller.set(Thread.currentThread());
-              return instance.provider.lock(Fleet.asked(Fleet.LOCK, MINUTE, MINUTE));
-            });
+        CompletableFuture.supplyAsync(() -> {
+          caller.set(Thread.currentThread());
+          return instance.provider.lock(Fleet.asked(Fleet.LOCK, MINUTE, MINUTE));
+        });
     // Time does not advance until it has sent its request and is waiting.
     Eventually.until(
         TIMEOUT,

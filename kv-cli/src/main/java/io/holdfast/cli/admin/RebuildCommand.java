@@ -109,11 +109,10 @@ abstract class RebuildCommand implements Callable<Integer> {
             .formatted(DurationText.of(report.lockDelay())));
     report
         .bucketDelays()
-        .forEach(
-            (bucket, delay) ->
-                lines.add(
-                    "bucket '%s' accepts owned keys %s after the server starts, because a lease in it may last that long"
-                        .formatted(bucket, DurationText.of(delay))));
+        .forEach((bucket, delay) ->
+            lines.add(
+                "bucket '%s' accepts owned keys %s after the server starts, because a lease in it may last that long"
+                    .formatted(bucket, DurationText.of(delay))));
     return lines;
   }
 
@@ -132,17 +131,16 @@ abstract class RebuildCommand implements Callable<Integer> {
 
   private String json(Optional<RecoveryReport> result) {
     var fields = Fields.of("directory", data.toString());
-    result.ifPresent(
-        report -> {
-          fields.put("buckets", report.buckets());
-          fields.put("entries", report.entries());
-          fields.put("last_write", report.lastWrite().toString());
-          fields.put("token_floor", report.tokenFloor().toString());
-          fields.put("lock_delay_ms", report.lockDelay().toMillis());
-          var delays = new Fields();
-          report.bucketDelays().forEach((bucket, delay) -> delays.put(bucket, delay.toMillis()));
-          fields.put("bucket_delays_ms", delays);
-        });
+    result.ifPresent(report -> {
+      fields.put("buckets", report.buckets());
+      fields.put("entries", report.entries());
+      fields.put("last_write", report.lastWrite().toString());
+      fields.put("token_floor", report.tokenFloor().toString());
+      fields.put("lock_delay_ms", report.lockDelay().toMillis());
+      var delays = new Fields();
+      report.bucketDelays().forEach((bucket, delay) -> delays.put(bucket, delay.toMillis()));
+      fields.put("bucket_delays_ms", delays);
+    });
     return Json.line(fields);
   }
 }

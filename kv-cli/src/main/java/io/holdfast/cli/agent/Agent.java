@@ -268,9 +268,8 @@ final class Agent implements StreamService, AutoCloseable {
   private void respond(Exchange exchange, CompletableFuture<? extends Map<String, ?>> fields) {
     var unused =
         fields
-            .handle(
-                (found, error) ->
-                    error == null ? Responses.json(200, found) : Responses.error(error))
+            .handle((found, error) ->
+                error == null ? Responses.json(200, found) : Responses.error(error))
             .thenAcceptAsync(exchange::respond, loop);
   }
 
@@ -286,11 +285,10 @@ final class Agent implements StreamService, AutoCloseable {
           var stream = new HoldStream(exchange, name, call, clock, heartbeatInterval);
           streams.add(stream);
           stream.start();
-          exchange.onClose(
-              () -> {
-                streams.remove(stream);
-                checkDrained();
-              });
+          exchange.onClose(() -> {
+            streams.remove(stream);
+            checkDrained();
+          });
         });
   }
 

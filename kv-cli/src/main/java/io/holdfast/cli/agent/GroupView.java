@@ -64,11 +64,10 @@ final class GroupView implements Group.Observer {
   }
 
   private void change(Runnable change) {
-    loop.execute(
-        () -> {
-          change.run();
-          listeners.forEach(Runnable::run);
-        });
+    loop.execute(() -> {
+      change.run();
+      listeners.forEach(Runnable::run);
+    });
   }
 
   void close() {

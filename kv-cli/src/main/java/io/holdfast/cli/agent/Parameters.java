@@ -26,18 +26,17 @@ record Parameters(Map<String, String> values) {
     var values = new HashMap<String, String>();
     exchange
         .query()
-        .forEach(
-            (name, given) -> {
-              if (!allowed.contains(name)) {
-                throw new InvalidArgumentException(
-                    "unknown parameter '%s': this request accepts %s"
-                        .formatted(name, allowed.isEmpty() ? "none" : String.join(", ", allowed)));
-              }
-              if (given.size() > 1) {
-                throw new InvalidArgumentException("parameter '" + name + "' is repeated");
-              }
-              values.put(name, given.get(0));
-            });
+        .forEach((name, given) -> {
+          if (!allowed.contains(name)) {
+            throw new InvalidArgumentException(
+                "unknown parameter '%s': this request accepts %s"
+                    .formatted(name, allowed.isEmpty() ? "none" : String.join(", ", allowed)));
+          }
+          if (given.size() > 1) {
+            throw new InvalidArgumentException("parameter '" + name + "' is repeated");
+          }
+          values.put(name, given.get(0));
+        });
     return new Parameters(values);
   }
 
@@ -99,13 +98,12 @@ record Parameters(Map<String, String> values) {
         text.equals("0")
             ? Duration.ZERO
             : DurationText.parse(text)
-                .orElseThrow(
-                    () ->
-                        new InvalidArgumentException(
-                            name
-                                + " '"
-                                + text
-                                + "' is not a duration: use a value such as 500ms or 30s"));
+                .orElseThrow(() ->
+                    new InvalidArgumentException(
+                        name
+                            + " '"
+                            + text
+                            + "' is not a duration: use a value such as 500ms or 30s"));
     return Durations.min(given, FOREVER);
   }
 

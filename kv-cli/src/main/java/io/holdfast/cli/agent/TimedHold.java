@@ -110,12 +110,11 @@ final class TimedHold {
       // A grant to a caller that has left would block the lock for a whole TTL.
       exchange.requireOpenInput();
     }
-    exchange.onClose(
-        () -> {
-          if (exchange.equals(waiter)) {
-            var unused = end(null);
-          }
-        });
+    exchange.onClose(() -> {
+      if (exchange.equals(waiter)) {
+        var unused = end(null);
+      }
+    });
   }
 
   /** Answers the acquire that is waiting, if any. */
@@ -143,12 +142,10 @@ final class TimedHold {
       attempt.done().run();
     } else {
       grantNanos = loop.nanos();
-      granted.onLost(
-          reason ->
-              loop.execute(
-                  () -> {
-                    var unused = end(reason);
-                  }));
+      granted.onLost(reason ->
+          loop.execute(() -> {
+            var unused = end(reason);
+          }));
       answer(extend(granted, waiterArrivalNanos));
     }
   }

@@ -48,12 +48,11 @@ final class Topics {
 
   private static Map<String, Object> holder(String name, Optional<LockStatus.Holder> holder) {
     var fields = Fields.of("name", name).and("held", holder.isPresent());
-    holder.ifPresent(
-        found -> {
-          fields.put("token", found.token().toString());
-          fields.put("owner", found.owner());
-          Json.putValue(fields, found.value());
-        });
+    holder.ifPresent(found -> {
+      fields.put("token", found.token().toString());
+      fields.put("owner", found.owner());
+      Json.putValue(fields, found.value());
+    });
     return fields;
   }
 
@@ -90,15 +89,14 @@ final class Topics {
       var unused =
           store
               .bucketAsync(bucket)
-              .whenComplete(
-                  (found, error) -> {
-                    if (error != null && Waiting.causeOf(error) instanceof NotFoundException) {
-                      missing.completeExceptionally(
-                          new InvalidArgumentException(
-                              "bucket '%1$s' does not exist: check the name, or create it with 'holdfast kv add %1$s --history 20'"
-                                  .formatted(bucket)));
-                    }
-                  });
+              .whenComplete((found, error) -> {
+                if (error != null && Waiting.causeOf(error) instanceof NotFoundException) {
+                  missing.completeExceptionally(
+                      new InvalidArgumentException(
+                          "bucket '%1$s' does not exist: check the name, or create it with 'holdfast kv add %1$s --history 20'"
+                              .formatted(bucket)));
+                }
+              });
     }
     return missing;
   }

@@ -198,11 +198,10 @@ final class BenchOptions {
     chosen.stream()
         .filter(one -> rate > 0 && !one.paced())
         .findFirst()
-        .ifPresent(
-            one -> {
-              throw new InvalidArgumentException(
-                  "workload '" + one.word() + "' does not support a fixed rate: omit --rate");
-            });
+        .ifPresent(one -> {
+          throw new InvalidArgumentException(
+              "workload '" + one.word() + "' does not support a fixed rate: omit --rate");
+        });
     return chosen;
   }
 

@@ -39,7 +39,8 @@ final class NatsKeys {
         prof_block_rate ping_max write_timeout lame_duck_duration lame_duck_grace_period
         disable_sublist_cache no_sublist_cache connect_error_reports reconnect_error_reports
         no_fast_producer_stall max_closed_clients server_metadata http_base_path no_system_account
-        no_system no_sys_acc max_sub_tokens max_subscription_tokens feature_flags""");
+        no_system no_sys_acc max_sub_tokens max_subscription_tokens feature_flags\
+        """);
     add(IGNORED, "", " (logs go to standard error)", "logfile log_file syslog remote_syslog");
     add(IGNORED, "", " (every node stores every bucket)", "server_tags");
     add(
@@ -49,7 +50,8 @@ final class NatsKeys {
         """
         strict extension_hint max_outstanding_catchup max_buffered_size max_buffered_msgs
         request_queue_limit info_queue_limit meta_compact meta_compact_size meta_compact_sync
-        max_concurrent_io""");
+        max_concurrent_io\
+        """);
     add(IGNORED, "jetstream.", " (every write is synced)", "sync sync_interval");
     add(IGNORED, "jetstream.", " (every domain is served)", "domain");
     // The quota protects the heap, so a limit that was sized for a disk must not replace it.
@@ -64,7 +66,8 @@ final class NatsKeys {
         "",
         """
         connect_retries connect_backoff pool_size compression ping_interval ping_max write_deadline
-        write_timeout cluster_advertise advertise tls.timeout""");
+        write_timeout cluster_advertise advertise tls.timeout\
+        """);
     add(IGNORED, "cluster.", " (use client_advertise)", "no_advertise");
     add(IGNORED, "cluster.", " (peers are always verified)", "tls.verify");
 
@@ -74,7 +77,8 @@ final class NatsKeys {
         "remove it",
         """
         gateway leaf leafnodes mqtt websocket ws mappings maps default_js_domain proxies
-        proxy_protocol no_header_support ocsp ocsp_cache jetstream.limits cluster.accounts""");
+        proxy_protocol no_header_support ocsp ocsp_cache jetstream.limits cluster.accounts\
+        """);
     add(
         REFUSED,
         "",
@@ -82,7 +86,8 @@ final class NatsKeys {
         """
         accounts operator operators root roots root_operator root_operators resolver account_resolver
         accounts_resolver resolver_tls resolver_preload resolver_pinned_accounts trusted trusted_keys
-        no_auth_user default_sentinel authorization.auth_callout authorization.auth_hook""");
+        no_auth_user default_sentinel authorization.auth_callout authorization.auth_hook\
+        """);
     add(REFUSED, "", "use default_permissions", "authorization.permissions");
     add(
         REFUSED,
@@ -106,7 +111,8 @@ final class NatsKeys {
         "use cert_file, key_file, ca_file and verify",
         """
         insecure pinned_certs certs certificates cert_store cert_match cert_match_by ca_certs_match
-        ocsp_peer connection_rate_limit""");
+        ocsp_peer connection_rate_limit\
+        """);
   }
 
   private NatsKeys() {}

@@ -82,9 +82,8 @@ final class PermissionKeys {
     if (buckets != null) {
       buckets
           .entries()
-          .forEach(
-              (bucket, node) ->
-                  rights.put(name(buckets, bucket, node), right(buckets, bucket, node)));
+          .forEach((bucket, node) ->
+              rights.put(name(buckets, bucket, node), right(buckets, bucket, node)));
     }
     return rights;
   }

@@ -211,12 +211,11 @@ public record ServerConfig(
   private static List<String> warnings(Set<Path> clear) {
     return clear.stream()
         .filter(ConfigFiles::readableByOthers)
-        .map(
-            file ->
-                file
-                    + " contains a plaintext password or token and is world-readable:"
-                    + " hash the secret with 'holdfast hash', or run chmod o-r on the"
-                    + " file")
+        .map(file ->
+            file
+                + " contains a plaintext password or token and is world-readable:"
+                + " hash the secret with 'holdfast hash', or run chmod o-r on the"
+                + " file")
         .toList();
   }
 }

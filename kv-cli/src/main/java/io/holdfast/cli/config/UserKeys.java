@@ -129,9 +129,8 @@ final class UserKeys {
     Node previous = each.node("previous_password");
     if (previous != null) {
       String before = secret(previous, "previous_password", each);
-      previousPasswords.add(
-          rules ->
-              each.at(previous, "previous_password", () -> rules.previousPassword(text, before)));
+      previousPasswords.add(rules ->
+          each.at(previous, "previous_password", () -> rules.previousPassword(text, before)));
     }
     return each.at(password, "password", () -> User.withPassword(text, secret, permissions));
   }

@@ -76,11 +76,10 @@ final class ConsoleDemo {
     Locks locks = Locks.on(store, options(name));
     repeat(() -> hold(locks.mutex("invoice-" + random(41, 43)).acquire(LOCK_TIMEOUT)));
     repeat(() -> hold(locks.semaphore("exports", 2).acquire(LOCK_TIMEOUT)));
-    repeat(
-        () -> {
-          var prices = locks.readWriteLock("prices");
-          hold((random(0, 5) == 0 ? prices.writeLock() : prices.readLock()).acquire(LOCK_TIMEOUT));
-        });
+    repeat(() -> {
+      var prices = locks.readWriteLock("prices");
+      hold((random(0, 5) == 0 ? prices.writeLock() : prices.readLock()).acquire(LOCK_TIMEOUT));
+    });
     Elections.on(store, options(name))
         .election("mail-collector")
         .runWhileLeader(Bytes.utf8(name + ":8080"), term -> Thread.sleep(45_000));
@@ -104,16 +103,15 @@ final class ConsoleDemo {
     for (var order :
         List.of(List.of("billing", "ledger", "stock"), List.of("warehouse", "stock", "ledger"))) {
       Locks locks = Locks.on(store, options(order.get(0)));
-      repeat(
-          () ->
-              locks
-                  .mutex(order.get(1))
-                  .whileHeld(
-                      LOCK_TIMEOUT,
-                      first -> {
-                        bothHold.awaitAdvanceInterruptibly(bothHold.arrive());
-                        return locks.mutex(order.get(2)).acquire(LOCK_TIMEOUT).release();
-                      }));
+      repeat(() ->
+          locks
+              .mutex(order.get(1))
+              .whileHeld(
+                  LOCK_TIMEOUT,
+                  first -> {
+                    bothHold.awaitAdvanceInterruptibly(bothHold.arrive());
+                    return locks.mutex(order.get(2)).acquire(LOCK_TIMEOUT).release();
+                  }));
     }
   }
 
@@ -121,14 +119,13 @@ final class ConsoleDemo {
     Bucket settings = store.createBucket(BucketConfig.builder("settings").history(10).build());
     settings.put("mail.host", "mail.example.com");
     settings.put("mail.password", "not-shown-in-the-console");
-    repeat(
-        () -> {
-          settings.put("limits.parallel", Integer.toString(random(4, 33)));
-          settings.put(
-              "checkout.rules",
-              "currency: EUR\nfree-shipping-from: " + random(20, 60) + "\nexpress: true");
-          Thread.sleep(8_000);
-        });
+    repeat(() -> {
+      settings.put("limits.parallel", Integer.toString(random(4, 33)));
+      settings.put(
+          "checkout.rules",
+          "currency: EUR\nfree-shipping-from: " + random(20, 60) + "\nexpress: true");
+      Thread.sleep(8_000);
+    });
   }
 
   private LocksOptions options(String owner) {
@@ -147,16 +144,15 @@ final class ConsoleDemo {
 
   private void repeat(Step step) {
     var unused =
-        threads.submit(
-            () -> {
-              while (!threads.isShutdown()) {
-                try {
-                  step.run();
-                } catch (HoldfastException timeoutOrOutage) {
-                  Thread.sleep(1_000);
-                }
-              }
-              return true;
-            });
+        threads.submit(() -> {
+          while (!threads.isShutdown()) {
+            try {
+              step.run();
+            } catch (HoldfastException timeoutOrOutage) {
+              Thread.sleep(1_000);
+            }
+          }
+          return true;
+        });
   }
 }

@@ -149,12 +149,11 @@ final class SettingsDemo {
             () -> connect(threads), "settings", options -> options.localCopy(copy))) {
       var limit = late.value(KEY, 1);
       var caughtUp = new CountDownLatch(1);
-      limit.subscribe(
-          value -> {
-            if (value == AFTERWARDS) {
-              caughtUp.countDown();
-            }
-          });
+      limit.subscribe(value -> {
+        if (value == AFTERWARDS) {
+          caughtUp.countDown();
+        }
+      });
       ConfigView.State state = late.ready(Duration.ofMillis(200));
       boolean known = state == ConfigView.State.RESTORED && limit.get() == GOOD;
       view.line("a service starts without the server, from its local copy: " + limit.get());

@@ -19,12 +19,11 @@ final class DoctorJson {
     all.put("member", report.member());
     report
         .identity()
-        .ifPresent(
-            identity -> {
-              all.put("cluster", identity.clusterId());
-              all.put("node", identity.nodeId());
-              all.put("incarnation", identity.incarnation());
-            });
+        .ifPresent(identity -> {
+          all.put("cluster", identity.clusterId());
+          all.put("node", identity.nodeId());
+          all.put("incarnation", identity.incarnation());
+        });
     report
         .vote()
         .ifPresent(vote -> all.put("vote", Map.of("term", vote.term(), "for", vote.votedFor())));

@@ -49,12 +49,10 @@ final class DoctorView {
         "  vote       "
             + report
                 .vote()
-                .map(
-                    vote ->
-                        "term %s, voted for %s"
-                            .formatted(
-                                vote.term(),
-                                vote.votedFor().isEmpty() ? "nobody" : vote.votedFor()))
+                .map(vote ->
+                    "term %s, voted for %s"
+                        .formatted(
+                            vote.term(), vote.votedFor().isEmpty() ? "nobody" : vote.votedFor()))
                 .orElse("missing or unreadable"));
     lines.add(
         "  log        "
@@ -81,14 +79,13 @@ final class DoctorView {
   private static String identity(DirectoryReport report) {
     return report
         .identity()
-        .map(
-            identity ->
-                "%s of cluster %s, incarnation %s, %s"
-                    .formatted(
-                        identity.nodeId(),
-                        identity.clusterId(),
-                        identity.incarnation(),
-                        report.member() ? "has been a member" : "has never been a member"))
+        .map(identity ->
+            "%s of cluster %s, incarnation %s, %s"
+                .formatted(
+                    identity.nodeId(),
+                    identity.clusterId(),
+                    identity.incarnation(),
+                    report.member() ? "has been a member" : "has never been a member"))
         .orElse("missing or unreadable");
   }
 

@@ -48,10 +48,9 @@ final class LeaderProcess implements LeaderTask {
     Optional<ChildProcess> started;
     try {
       started =
-          gate.start(
-              () ->
-                  ChildProcess.start(
-                      command, "HOLDFAST_ELECTION", term.election(), term.epoch(), lease.grace()));
+          gate.start(() ->
+              ChildProcess.start(
+                  command, "HOLDFAST_ELECTION", term.election(), term.epoch(), lease.grace()));
     } catch (RuntimeException e) {
       status.completeExceptionally(e);
       return;

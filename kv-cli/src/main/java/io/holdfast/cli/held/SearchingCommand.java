@@ -24,12 +24,11 @@ public abstract class SearchingCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws Exception {
-    return client.call(
-        store -> {
-          with(store);
-          spec.commandLine().getOut().flush();
-          return ExitCode.DONE;
-        });
+    return client.call(store -> {
+      with(store);
+      spec.commandLine().getOut().flush();
+      return ExitCode.DONE;
+    });
   }
 
   /** Runs the command. */

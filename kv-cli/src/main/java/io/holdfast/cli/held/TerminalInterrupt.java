@@ -23,10 +23,9 @@ final class TerminalInterrupt {
         && isHandlingSigint()
         && !ignoresSigint(command)
         && tree.running().stream()
-            .allMatch(
-                each ->
-                    (group.equals(foregroundGroup(each)) && !needsSigterm(each, tree))
-                        || !each.isAlive());
+            .allMatch(each ->
+                (group.equals(foregroundGroup(each)) && !needsSigterm(each, tree))
+                    || !each.isAlive());
   }
 
   /**

@@ -35,16 +35,15 @@ final class AddCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     BucketConfig config = settings.onto(BucketConfig.of(name));
-    return client.call(
-        store -> {
-          var status = create(store, config).status();
-          if (json) {
-            spec.commandLine().getOut().println(BucketReply.json(status));
-          } else {
-            spec.commandLine().getOut().println("bucket " + name + " is ready");
-          }
-          return ExitCode.DONE;
-        });
+    return client.call(store -> {
+      var status = create(store, config).status();
+      if (json) {
+        spec.commandLine().getOut().println(BucketReply.json(status));
+      } else {
+        spec.commandLine().getOut().println("bucket " + name + " is ready");
+      }
+      return ExitCode.DONE;
+    });
   }
 
   private static Bucket create(KeyValueStore store, BucketConfig config)

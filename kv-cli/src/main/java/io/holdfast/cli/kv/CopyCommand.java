@@ -62,11 +62,10 @@ final class CopyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     String target = Names.checkBucket(newName == null ? name : newName);
-    return client.call(
-        from ->
-            client
-                .forOtherServer(url, "HOLDFAST_TO_")
-                .call(to -> report(target, copy(from, to, target))));
+    return client.call(from ->
+        client
+            .forOtherServer(url, "HOLDFAST_TO_")
+            .call(to -> report(target, copy(from, to, target))));
   }
 
   private BucketCopy.Result copy(KeyValueStore from, KeyValueStore to, String target)

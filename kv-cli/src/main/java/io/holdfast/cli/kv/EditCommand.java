@@ -38,25 +38,22 @@ final class EditCommand implements Callable<Integer> {
           "nothing to change: specify a setting such as --history 5; see 'holdfast help kv edit'");
     }
     settings.onto(BucketConfig.of(name)); // Validate the settings before connecting.
-    return client.call(
-        store -> {
-          BucketConfig before = store.bucket(name).status().config();
-          BucketConfig after = settings.onto(before);
-          var status = store.updateBucket(after).status();
-          List<String> changes = new BucketDifference(before, after).changes();
-          if (json) {
-            spec.commandLine().getOut().println(BucketReply.json(status));
-          } else {
-            spec.commandLine()
-                .getOut()
-                .println(
-                    "bucket "
-                        + name
-                        + (changes.isEmpty()
-                            ? " is unchanged"
-                            : ": " + String.join("; ", changes)));
-          }
-          return ExitCode.DONE;
-        });
+    return client.call(store -> {
+      BucketConfig before = store.bucket(name).status().config();
+      BucketConfig after = settings.onto(before);
+      var status = store.updateBucket(after).status();
+      List<String> changes = new BucketDifference(before, after).changes();
+      if (json) {
+        spec.commandLine().getOut().println(BucketReply.json(status));
+      } else {
+        spec.commandLine()
+            .getOut()
+            .println(
+                "bucket "
+                    + name
+                    + (changes.isEmpty() ? " is unchanged" : ": " + String.join("; ", changes)));
+      }
+      return ExitCode.DONE;
+    });
   }
 }

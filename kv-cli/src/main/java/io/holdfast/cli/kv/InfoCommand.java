@@ -56,9 +56,8 @@ final class InfoCommand extends BucketCommand {
       fields.put("max-value", BucketDifference.text(config.maxValueBytes()));
       fields.put("max-bytes", BucketDifference.text(config.maxBytes()));
       fields.put("description", TerminalText.line(config.description()));
-      fields.forEach(
-          (name, value) ->
-              out().println("%-14s %s".formatted(name.replace('_', ' '), value).strip()));
+      fields.forEach((name, value) ->
+          out().println("%-14s %s".formatted(name.replace('_', ' '), value).strip()));
     }
     return ExitCode.DONE;
   }

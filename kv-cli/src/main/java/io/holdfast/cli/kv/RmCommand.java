@@ -31,20 +31,19 @@ final class RmCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    return client.call(
-        store -> {
-          if (confirmation.isNeeded()) {
-            confirmation.ask("Remove bucket '" + name + "' with " + contents(store) + "?");
-          }
-          if (!store.deleteBucket(name)) {
-            throw new NotFoundException("bucket '" + name + "' does not exist");
-          }
-          if (json) {
-            var fields = Fields.of("bucket", name).and("removed", true);
-            spec.commandLine().getOut().println(Json.line(fields));
-          }
-          return ExitCode.DONE;
-        });
+    return client.call(store -> {
+      if (confirmation.isNeeded()) {
+        confirmation.ask("Remove bucket '" + name + "' with " + contents(store) + "?");
+      }
+      if (!store.deleteBucket(name)) {
+        throw new NotFoundException("bucket '" + name + "' does not exist");
+      }
+      if (json) {
+        var fields = Fields.of("bucket", name).and("removed", true);
+        spec.commandLine().getOut().println(Json.line(fields));
+      }
+      return ExitCode.DONE;
+    });
   }
 
   private String contents(KeyValueStore store) throws InterruptedException {

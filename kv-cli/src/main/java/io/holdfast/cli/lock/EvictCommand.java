@@ -83,11 +83,10 @@ final class EvictCommand extends InspectCommand {
       return targets.stream()
           .filter(each -> each.holder().details().token().equals(wanted))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new NotFoundException(
-                      "no holder of '%s' has the token %s: nothing was changed"
-                          .formatted(name, wanted)));
+          .orElseThrow(() ->
+              new NotFoundException(
+                  "no holder of '%s' has the token %s: nothing was changed"
+                      .formatted(name, wanted)));
     }
     // A mutex sorts first, and wins over other kinds of lock with its name.
     if (targets.size() > 1 && targets.get(0).lock().kind() != LockState.Kind.MUTEX) {

@@ -210,10 +210,8 @@ public final class LockCommand implements Callable<Integer> {
     try {
       return locks
           .holder(name())
-          .filter(
-              now ->
-                  now.lease().isEmpty()
-                      || !now.lease().equals(locks.lease().map(LeaseStatus::lease)))
+          .filter(now ->
+              now.lease().isEmpty() || !now.lease().equals(locks.lease().map(LeaseStatus::lease)))
           .map(now -> ": " + TerminalText.line(HolderFormat.text(now)))
           .orElse("");
     } catch (HoldfastException unanswered) {
@@ -225,10 +223,9 @@ public final class LockCommand implements Callable<Integer> {
       throws InterruptedException {
     Duration grace = lease.grace();
     Optional<ChildProcess> started =
-        gate.start(
-            () ->
-                ChildProcess.start(
-                    words.subList(1, words.size()), "HOLDFAST_LOCK", name(), held.token(), grace));
+        gate.start(() ->
+            ChildProcess.start(
+                words.subList(1, words.size()), "HOLDFAST_LOCK", name(), held.token(), grace));
     if (started.isEmpty()) {
       return ExitCode.REFUSED; // A signal arrived first and is terminating this process.
     }

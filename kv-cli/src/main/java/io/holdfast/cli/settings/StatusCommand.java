@@ -107,11 +107,9 @@ final class StatusCommand implements Callable<Integer> {
               + (each.staged() > 0 ? ", sees the staged change" : "");
       out.println(TerminalText.line(Table.NAMED.row(each.instance().name(), status)));
       each.refusals()
-          .forEach(
-              (name, why) ->
-                  out.println(
-                      TerminalText.line(
-                          "  rejects revision " + why.revision() + ": " + why.reason())));
+          .forEach((name, why) ->
+              out.println(
+                  TerminalText.line("  rejects revision " + why.revision() + ": " + why.reason())));
       for (String bean : beans) {
         out.println(
             TerminalText.line(
@@ -178,9 +176,8 @@ final class StatusCommand implements Callable<Integer> {
     fields.put("staged", each.staged());
     var refusals = new Fields();
     each.refusals()
-        .forEach(
-            (name, why) ->
-                refusals.put(name, Map.of("revision", why.revision(), "reason", why.reason())));
+        .forEach((name, why) ->
+            refusals.put(name, Map.of("revision", why.revision(), "reason", why.reason())));
     fields.put("refusals", refusals);
     List<String> keys = restarts.get(each.instance().name());
     if (keys != null) {

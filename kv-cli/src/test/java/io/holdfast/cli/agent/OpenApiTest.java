@@ -37,15 +37,13 @@ class OpenApiTest {
         new Load(LoadSettings.builder().build())
             .loadFromString(Files.readString(Path.of("..", "docs", "agent-openapi.yaml")));
     at(document, "paths")
-        .forEach(
-            (path, methods) ->
-                ((Map<?, ?>) methods)
-                    .forEach(
-                        (method, operation) ->
-                            operations.put(
-                                (method.equals("get") ? "GET " : "POST ")
-                                    + path.toString().replaceAll("\\{.*", ""),
-                                (Map<?, ?>) operation)));
+        .forEach((path, methods) ->
+            ((Map<?, ?>) methods)
+                .forEach((method, operation) ->
+                    operations.put(
+                        (method.equals("get") ? "GET " : "POST ")
+                            + path.toString().replaceAll("\\{.*", ""),
+                        (Map<?, ?>) operation)));
   }
 
   /** Follows keys and references. */
@@ -73,18 +71,16 @@ class OpenApiTest {
   @Test
   void shouldDescribeExactlyTheAgentsRoutesAndParameters() {
     var served = new TreeMap<String, Set<String>>();
-    agent.agent.routes.forEach(
-        route ->
-            served.put(route.method() + " " + route.path(), new TreeSet<>(route.parameters())));
+    agent.agent.routes.forEach(route ->
+        served.put(route.method() + " " + route.path(), new TreeSet<>(route.parameters())));
     var described = new TreeMap<String, Set<String>>();
-    operations.forEach(
-        (route, operation) ->
-            described.put(
-                route,
-                new TreeSet<>(
-                    queryParameters(operation).stream()
-                        .map(each -> (String) each.get("name"))
-                        .toList())));
+    operations.forEach((route, operation) ->
+        described.put(
+            route,
+            new TreeSet<>(
+                queryParameters(operation).stream()
+                    .map(each -> (String) each.get("name"))
+                    .toList())));
 
     assertEquals(served, described);
   }
@@ -139,13 +135,12 @@ class OpenApiTest {
             !(schema.get("required") instanceof List<?> names)
                 || fields.keySet().containsAll(names),
             fields.toString());
-        fields.forEach(
-            (name, field) ->
-                checkValue(
-                    schema.containsKey("properties")
-                        ? at(schema, "properties", name)
-                        : at(schema, "additionalProperties"),
-                    field));
+        fields.forEach((name, field) ->
+            checkValue(
+                schema.containsKey("properties")
+                    ? at(schema, "properties", name)
+                    : at(schema, "additionalProperties"),
+                field));
       }
     }
   }

@@ -73,12 +73,11 @@ final class FeatureBench {
           "| CPU ms | %,d keys | %,d keys | Ratio |%n|---|--:|--:|--:|%n",
           keys,
           100 * keys);
-      small.forEach(
-          (name, few) -> {
-            double many = large.getOrDefault(name, Double.NaN);
-            System.out.printf(
-                Locale.ROOT, "| %s | %.2f | %.2f | %.1f |%n", name, few, many, many / few);
-          });
+      small.forEach((name, few) -> {
+        double many = large.getOrDefault(name, Double.NaN);
+        System.out.printf(
+            Locale.ROOT, "| %s | %.2f | %.2f | %.1f |%n", name, few, many, many / few);
+      });
     }
   }
 

@@ -142,10 +142,8 @@ class StartCheckTest {
   @Test
   void shouldRefuseLostUsersDespiteAnUnsetVariable() throws Exception {
     cluster.write("n1/users.conf", "");
-    edit(
-        text ->
-            UNSET
-                + text.replaceFirst("cluster \\{", "$0 election_timeout: \\$HOLDFAST_TEST_UNSET,"));
+    edit(text ->
+        UNSET + text.replaceFirst("cluster \\{", "$0 election_timeout: \\$HOLDFAST_TEST_UNSET,"));
 
     assertTrue(cluster.admin(1, node, CHECK).contains("no users"));
   }
@@ -191,11 +189,10 @@ class StartCheckTest {
   }
 
   private void readAfter(Duration delay) {
-    node.checkFilesWith(
-        () -> {
-          LockSupport.parkNanos(delay.toNanos());
-          return check.get();
-        });
+    node.checkFilesWith(() -> {
+      LockSupport.parkNanos(delay.toNanos());
+      return check.get();
+    });
   }
 
   private void edit(UnaryOperator<String> change) throws Exception {

@@ -20,37 +20,36 @@ record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
 
   private Bytes json(ClusterStatus status, Problems problems) {
     StateUsage usage = node.store().view().usage();
-    return JsonBody.of(
-        body -> {
-          body.number("now", System.currentTimeMillis())
-              .text("self", node.name())
-              .number("used", usage.bytes())
-              .number("quota", usage.quota());
-          ProblemsView.write(body, problems);
-          body.objects(
-              "traffic",
-              traffic.samples(),
-              (out, sample) ->
-                  out.number("time", sample.epochMillis())
-                      .number("reads", sample.reads())
-                      .number("readMicros", sample.readMicros())
-                      .number("writes", sample.writes())
-                      .number("writeMicros", sample.writeMicros()));
-          if (node.cluster().isPresent()) {
-            long leaderApplied = status.leader().map(ClusterStatus.NodeStatus::applied).orElse(0L);
-            body.number("term", status.term())
-                .objects(
-                    "nodes",
-                    status.nodes(),
-                    (out, member) ->
-                        out.text("name", member.name())
-                            .text("role", member.role().name().toLowerCase(Locale.ROOT))
-                            .flag("up", member.answers())
-                            .number("lag", Math.max(0, leaderApplied - member.applied()))
-                            .text("address", member.address())
-                            .text("clients", member.clients())
-                            .text("release", member.release()));
-          }
-        });
+    return JsonBody.of(body -> {
+      body.number("now", System.currentTimeMillis())
+          .text("self", node.name())
+          .number("used", usage.bytes())
+          .number("quota", usage.quota());
+      ProblemsView.write(body, problems);
+      body.objects(
+          "traffic",
+          traffic.samples(),
+          (out, sample) ->
+              out.number("time", sample.epochMillis())
+                  .number("reads", sample.reads())
+                  .number("readMicros", sample.readMicros())
+                  .number("writes", sample.writes())
+                  .number("writeMicros", sample.writeMicros()));
+      if (node.cluster().isPresent()) {
+        long leaderApplied = status.leader().map(ClusterStatus.NodeStatus::applied).orElse(0L);
+        body.number("term", status.term())
+            .objects(
+                "nodes",
+                status.nodes(),
+                (out, member) ->
+                    out.text("name", member.name())
+                        .text("role", member.role().name().toLowerCase(Locale.ROOT))
+                        .flag("up", member.answers())
+                        .number("lag", Math.max(0, leaderApplied - member.applied()))
+                        .text("address", member.address())
+                        .text("clients", member.clients())
+                        .text("release", member.release()));
+      }
+    });
   }
 }

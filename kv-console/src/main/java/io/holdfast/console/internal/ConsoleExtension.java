@@ -114,11 +114,9 @@ public final class ConsoleExtension implements HttpExtension {
             Map.entry("jobs", JobsView::all),
             Map.entry("job", JobsView::one),
             Map.entry("config", FleetView::render))
-        .forEach(
-            (name, view) ->
-                pages.put(
-                    "/ui/api/" + name,
-                    authenticated(node, query -> whenCurrent(node, view, query))));
+        .forEach((name, view) ->
+            pages.put(
+                "/ui/api/" + name, authenticated(node, query -> whenCurrent(node, view, query))));
     return pages;
   }
 
@@ -151,12 +149,11 @@ public final class ConsoleExtension implements HttpExtension {
         request ->
             node.access()
                 .authenticate(request)
-                .thenCompose(
-                    user ->
-                        user.isEmpty()
-                            ? reply(401, "sign in with a valid user name and password")
-                            : view.apply(new Query(node.store(), user.get(), request))
-                                .thenApply(Answer::json))
+                .thenCompose(user ->
+                    user.isEmpty()
+                        ? reply(401, "sign in with a valid user name and password")
+                        : view.apply(new Query(node.store(), user.get(), request))
+                            .thenApply(Answer::json))
                 .exceptionallyCompose(ConsoleExtension::explain));
   }
 
@@ -164,23 +161,19 @@ public final class ConsoleExtension implements HttpExtension {
   private CompletionStage<Problems> problems(Node node, Query query) {
     return new ProblemsView(node)
         .begin(query)
-        .thenCompose(
-            found ->
-                whenCurrent(
-                        node,
-                        current -> ProblemsView.finish(found, current, clock.instant()),
-                        query)
-                    .exceptionallyCompose(
-                        failure -> {
-                          Throwable cause = Waiting.causeOf(failure);
-                          if (found.list().isEmpty()
-                              || !(cause instanceof TimeoutException
-                                  || cause instanceof UnavailableException)) {
-                            return CompletableFuture.failedStage(cause);
-                          }
-                          found.skip("buckets: this node cannot read current data");
-                          return CompletableFuture.completedStage(found);
-                        }));
+        .thenCompose(found ->
+            whenCurrent(
+                    node, current -> ProblemsView.finish(found, current, clock.instant()), query)
+                .exceptionallyCompose(failure -> {
+                  Throwable cause = Waiting.causeOf(failure);
+                  if (found.list().isEmpty()
+                      || !(cause instanceof TimeoutException
+                          || cause instanceof UnavailableException)) {
+                    return CompletableFuture.failedStage(cause);
+                  }
+                  found.skip("buckets: this node cannot read current data");
+                  return CompletableFuture.completedStage(found);
+                }));
   }
 
   /** Confirms that there is a leader first, so that an outage does not occupy the worker. */

@@ -39,24 +39,21 @@ final class FleetView {
     StagedChange staged = report.staged();
     List<String> hidden =
         staged == null || !staged.withdrawn().isEmpty() ? List.of() : hidden(query, staged);
-    return JsonBody.of(
-        body -> {
-          query.page(body, rows, (row, each) -> instance(row, each, fleet, report));
-          body.text("revision", Long.toString(revision))
-              .number("instances", fleet.instances().size())
-              .number(
-                  "current",
-                  fleet.instances().stream()
-                      .filter(each -> isUpToDate(each, fleet, report))
-                      .count())
-              .number(
-                  "rejecting",
-                  fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
-              .number("malformed", report.malformed());
-          if (staged != null) {
-            body.object("staged", out -> staged(out.texts("hidden", hidden), staged, fleet));
-          }
-        });
+    return JsonBody.of(body -> {
+      query.page(body, rows, (row, each) -> instance(row, each, fleet, report));
+      body.text("revision", Long.toString(revision))
+          .number("instances", fleet.instances().size())
+          .number(
+              "current",
+              fleet.instances().stream().filter(each -> isUpToDate(each, fleet, report)).count())
+          .number(
+              "rejecting",
+              fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
+          .number("malformed", report.malformed());
+      if (staged != null) {
+        body.object("staged", out -> staged(out.texts("hidden", hidden), staged, fleet));
+      }
+    });
   }
 
   /** Returns the staged keys that have a newer stored value, if the user may read them. */
@@ -106,10 +103,8 @@ final class FleetView {
             (row, each) -> {
               row.text("key", each.getKey());
               each.getValue()
-                  .ifPresent(
-                      text ->
-                          ValuePreview.write(
-                              row, each.getKey(), Bytes.utf8(text), ValuePreview.SHORT));
+                  .ifPresent(text ->
+                      ValuePreview.write(row, each.getKey(), Bytes.utf8(text), ValuePreview.SHORT));
             });
   }
 

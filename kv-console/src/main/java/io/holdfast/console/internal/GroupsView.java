@@ -29,22 +29,18 @@ final class GroupsView {
     }
     var rows =
         owners.entrySet().stream()
-            .filter(
-                group ->
-                    query.matches(group.getKey())
-                        || group.getValue().stream().anyMatch(query::matches))
+            .filter(group ->
+                query.matches(group.getKey()) || group.getValue().stream().anyMatch(query::matches))
             .toList();
-    return JsonBody.of(
-        body ->
-            query.page(
-                body,
-                rows,
-                (row, group) ->
-                    row.text("name", group.getKey())
-                        .number("members", group.getValue().size())
-                        .texts(
-                            "owners",
-                            group.getValue().stream().sorted().limit(MAX_OWNERS).toList())));
+    return JsonBody.of(body ->
+        query.page(
+            body,
+            rows,
+            (row, group) ->
+                row.text("name", group.getKey())
+                    .number("members", group.getValue().size())
+                    .texts(
+                        "owners", group.getValue().stream().sorted().limit(MAX_OWNERS).toList())));
   }
 
   static Bytes one(Query query) throws InterruptedException {
@@ -56,17 +52,16 @@ final class GroupsView {
                 Comparator.comparing((Entry entry) -> LockRecord.label(entry))
                     .thenComparing(Entry::key))
             .toList();
-    return JsonBody.of(
-        body ->
-            query.page(
-                body,
-                rows,
-                (row, entry) -> {
-                  Group.Member member = keys.member(entry);
-                  row.text("id", member.id())
-                      .text("owner", LockRecord.label(entry))
-                      .number("since", entry.created().toEpochMilli());
-                  ValuePreview.write(row, keys.name(), member.value(), ValuePreview.SHORT);
-                }));
+    return JsonBody.of(body ->
+        query.page(
+            body,
+            rows,
+            (row, entry) -> {
+              Group.Member member = keys.member(entry);
+              row.text("id", member.id())
+                  .text("owner", LockRecord.label(entry))
+                  .number("since", entry.created().toEpochMilli());
+              ValuePreview.write(row, keys.name(), member.value(), ValuePreview.SHORT);
+            }));
   }
 }

@@ -57,21 +57,20 @@ final class KeyViews {
     }
     pages.put(id, page);
     List<Entry> rows = page.keys().stream().map(bucket::latest).filter(Objects::nonNull).toList();
-    return JsonBody.of(
-        body -> {
-          Query.page(
-              body,
-              page.total(),
-              page.offset(),
-              rows,
-              (row, entry) -> entry(row, entry, ValuePreview.SHORT));
-          body.number("entries", status.entries())
-              .number("bytes", status.bytes())
-              .objects(
-                  "folders",
-                  page.folders().entrySet(),
-                  (out, each) -> out.text("name", each.getKey()).number("keys", each.getValue()));
-        });
+    return JsonBody.of(body -> {
+      Query.page(
+          body,
+          page.total(),
+          page.offset(),
+          rows,
+          (row, entry) -> entry(row, entry, ValuePreview.SHORT));
+      body.number("entries", status.entries())
+          .number("bytes", status.bytes())
+          .objects(
+              "folders",
+              page.folders().entrySet(),
+              (out, each) -> out.text("name", each.getKey()).number("keys", each.getValue()));
+    });
   }
 
   /** Selects a page by key or by recency. Searches and recent changes include deleted keys. */
@@ -131,10 +130,9 @@ final class KeyViews {
   /** Returns all retained revisions, oldest first. The bucket's history limit bounds them. */
   static Bytes history(Query query) throws InterruptedException {
     List<Entry> entries = query.history(query.parameter("name"));
-    return JsonBody.of(
-        body ->
-            body.number("now", System.currentTimeMillis())
-                .objects("rows", entries, (row, entry) -> entry(row, entry, ValuePreview.LONG)));
+    return JsonBody.of(body ->
+        body.number("now", System.currentTimeMillis())
+            .objects("rows", entries, (row, entry) -> entry(row, entry, ValuePreview.LONG)));
   }
 
   private static void entry(JsonBody row, Entry entry, int limit) {

@@ -15,11 +15,10 @@ final class LeasesView {
   static Bytes render(Query query) throws InterruptedException {
     List<StoredLease> leases =
         StoredLease.in(query.entries(List.of(">")).items()).stream()
-            .filter(
-                lease ->
-                    query.matches(lease.key())
-                        || query.matches(lease.label())
-                        || lease.keys().stream().anyMatch(query::matches))
+            .filter(lease ->
+                query.matches(lease.key())
+                    || query.matches(lease.label())
+                    || lease.keys().stream().anyMatch(query::matches))
             .toList();
     return JsonBody.of(body -> query.page(body, leases, LeasesView::lease));
   }

@@ -35,20 +35,19 @@ final class LockViews {
             .sorted(Comparator.comparing(lock -> lock.waiters().isEmpty()))
             .toList();
     List<List<WaitGraph.Edge>> deadlocks = new WaitGraph(table).deadlocks();
-    return JsonBody.of(
-        body -> {
-          query.page(body, locks, (row, lock) -> lock(row, lock, first(lock)));
-          body.number("deadlockCount", deadlocks.size())
-              .objects(
-                  "deadlocks",
-                  deadlocks.stream().limit(MAX_DEADLOCKS).toList(),
-                  (out, cycle) ->
-                      out.number("length", cycle.size())
-                          .objects(
-                              "locks",
-                              cycle.stream().limit(MAX_CYCLE_SHOWN).toList(),
-                              (row, edge) -> lock(row, edge.lock(), edge.holder())));
-        });
+    return JsonBody.of(body -> {
+      query.page(body, locks, (row, lock) -> lock(row, lock, first(lock)));
+      body.number("deadlockCount", deadlocks.size())
+          .objects(
+              "deadlocks",
+              deadlocks.stream().limit(MAX_DEADLOCKS).toList(),
+              (out, cycle) ->
+                  out.number("length", cycle.size())
+                      .objects(
+                          "locks",
+                          cycle.stream().limit(MAX_CYCLE_SHOWN).toList(),
+                          (row, edge) -> lock(row, edge.lock(), edge.holder())));
+    });
   }
 
   /** Lists the holders and waiters of one lock. */
@@ -64,13 +63,12 @@ final class LockViews {
       }
     }
     found.removeIf(each -> !query.matches(each.party().label()));
-    return JsonBody.of(
-        body ->
-            query.page(
-                body,
-                found,
-                (row, each) ->
-                    party(row.number("place", each.place()), name, each.party(), each.permits())));
+    return JsonBody.of(body ->
+        query.page(
+            body,
+            found,
+            (row, each) ->
+                party(row.number("place", each.place()), name, each.party(), each.permits())));
   }
 
   /** Returns the permits of each hold. Each permit is an entry, and the first has the token. */

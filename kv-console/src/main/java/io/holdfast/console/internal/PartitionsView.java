@@ -57,12 +57,11 @@ final class PartitionsView {
         labels.put(owner.member(), owner.label());
       }
     }
-    return JsonBody.of(
-        body -> {
-          counts(body, "states", states);
-          counts(body.number("ownerCount", owners.size()), "owners", owners);
-          query.page(body, lines, (row, line) -> line(row, line, labels));
-        });
+    return JsonBody.of(body -> {
+      counts(body, "states", states);
+      counts(body.number("ownerCount", owners.size()), "owners", owners);
+      query.page(body, lines, (row, line) -> line(row, line, labels));
+    });
   }
 
   /** Writes the highest counts. */

@@ -27,9 +27,8 @@ record ProblemsView(HttpExtension.Node node) {
     var restarts = node.restarts().get();
     var findings = node.findings().get();
     return status
-        .thenCompose(
-            known ->
-                credentials.thenCombine(restarts, (users, links) -> ofCluster(known, users, links)))
+        .thenCompose(known ->
+            credentials.thenCombine(restarts, (users, links) -> ofCluster(known, users, links)))
         .thenCombine(
             findings,
             (problems, found) -> {

@@ -90,11 +90,10 @@ final class Query implements Buckets {
   /** Returns the buckets that the user may list. */
   List<BucketStatus> buckets() throws InterruptedException {
     return store.buckets().stream()
-        .filter(
-            status -> {
-              String name = status.config().name();
-              return permits(name, "LIST." + name, ExtensionAuthorizer::checkStatus);
-            })
+        .filter(status -> {
+          String name = status.config().name();
+          return permits(name, "LIST." + name, ExtensionAuthorizer::checkStatus);
+        })
         .toList();
   }
 

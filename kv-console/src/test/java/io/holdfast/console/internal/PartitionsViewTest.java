@@ -25,13 +25,12 @@ class PartitionsViewTest {
       var unused =
           partitions
               .of("tenants", List.of("a", "b", "z"))
-              .run(
-                  (tenant, hold) -> {
-                    if (tenant.equals("z")) {
-                      throw new IllegalStateException("no database");
-                    }
-                    new CountDownLatch(1).await();
-                  });
+              .run((tenant, hold) -> {
+                if (tenant.equals("z")) {
+                  throw new IllegalStateException("no database");
+                }
+                new CountDownLatch(1).await();
+              });
       var states =
           List.of(
               Map.of("name", "owned", "partitions", 2), Map.of("name", "failing", "partitions", 1));

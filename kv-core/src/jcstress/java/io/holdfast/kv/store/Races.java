@@ -22,13 +22,12 @@ final class Races {
   /** Returns the revision of a write, or "refused" if it failed with {@code refusal}. */
   static String outcome(CompletionStage<Long> write, Class<? extends HoldfastException> refusal) {
     return join(
-        write.handle(
-            (revision, failure) -> {
-              if (failure == null) {
-                return revision.toString();
-              }
-              return refusal.isInstance(Waiting.causeOf(failure)) ? "refused" : failure.toString();
-            }));
+        write.handle((revision, failure) -> {
+          if (failure == null) {
+            return revision.toString();
+          }
+          return refusal.isInstance(Waiting.causeOf(failure)) ? "refused" : failure.toString();
+        }));
   }
 
   static String value(Bucket bucket, String key) {

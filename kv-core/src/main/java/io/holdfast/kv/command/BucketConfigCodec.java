@@ -36,11 +36,10 @@ public final class BucketConfigCodec {
     out.varint(config.metadata().size());
     config
         .metadata()
-        .forEach(
-            (name, value) -> {
-              out.string(name);
-              out.string(value);
-            });
+        .forEach((name, value) -> {
+          out.string(name);
+          out.string(value);
+        });
     boolean parts = BucketPartsCodec.count(config) > 0;
     writeFlags(out, config.flags(), parts);
     if (parts) {

@@ -96,16 +96,15 @@ public final class Compaction {
     }
     return bucket
         .getAsync(SettingsLayout.STAGED_KEY)
-        .handle(
-            (staged, failure) -> {
-              var keys = new HashSet<>(Set.of(SettingsLayout.STAGED_KEY));
-              if (failure == null) {
-                staged.map(SettingsLayout::keysThatNeedMarkers).ifPresent(keys::addAll);
-              } else if (!(Waiting.causeOf(failure) instanceof UnauthorisedException)) {
-                throw new CompletionException(Waiting.causeOf(failure));
-              }
-              return keys;
-            });
+        .handle((staged, failure) -> {
+          var keys = new HashSet<>(Set.of(SettingsLayout.STAGED_KEY));
+          if (failure == null) {
+            staged.map(SettingsLayout::keysThatNeedMarkers).ifPresent(keys::addAll);
+          } else if (!(Waiting.causeOf(failure) instanceof UnauthorisedException)) {
+            throw new CompletionException(Waiting.causeOf(failure));
+          }
+          return keys;
+        });
   }
 
   private record Plan(BucketStatus status, Duration age, Instant now, Set<String> kept) {
@@ -193,12 +192,10 @@ public final class Compaction {
     // The marker may be part of the history of a key that is live again.
     return bucket
         .getAsync(marker.key())
-        .thenCompose(
-            live ->
-                live.isPresent()
-                    ? CompletableFuture.completedFuture(0L)
-                    : store.purgeBelow(
-                        marker.key(), marker.revision() + 1, plan.status.incarnation()));
+        .thenCompose(live ->
+            live.isPresent()
+                ? CompletableFuture.completedFuture(0L)
+                : store.purgeBelow(marker.key(), marker.revision() + 1, plan.status.incarnation()));
   }
 
   /** Runs the next step as a new task, so that completed stages do not deepen the stack. */
@@ -212,11 +209,10 @@ public final class Compaction {
                   }
                 },
                 callbacks)
-            .whenComplete(
-                (none, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(Waiting.causeOf(failure));
-                  }
-                });
+            .whenComplete((none, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(Waiting.causeOf(failure));
+              }
+            });
   }
 }

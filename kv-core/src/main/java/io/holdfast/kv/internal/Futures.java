@@ -31,11 +31,10 @@ public final class Futures {
       CompletionStage<T> stage) {
     var copy = new CompletableFuture<T>();
     var unused =
-        stage.handle(
-            (value, failure) ->
-                failure == null
-                    ? copy.complete(value)
-                    : copy.completeExceptionally(Printable.forFuture(failure)));
+        stage.handle((value, failure) ->
+            failure == null
+                ? copy.complete(value)
+                : copy.completeExceptionally(Printable.forFuture(failure)));
     return copy;
   }
 

@@ -49,11 +49,10 @@ public final class LostCalls {
   public void sweep() {
     for (Watched call : open) {
       if (!call.isExcused() && age(call)) {
-        callbacks.execute(
-            () -> {
-              call.abandon();
-              remove(call);
-            });
+        callbacks.execute(() -> {
+          call.abandon();
+          remove(call);
+        });
       }
     }
   }

@@ -126,9 +126,8 @@ public final class ReopeningWatch implements Supervisor.Client {
         watchIn(opening.join());
       } else {
         var unused =
-            opening.whenComplete(
-                (opened, error) ->
-                    ifCurrent(error == null ? () -> watchIn(opened) : () -> fail(error)));
+            opening.whenComplete((opened, error) ->
+                ifCurrent(error == null ? () -> watchIn(opened) : () -> fail(error)));
       }
     }
 
@@ -186,11 +185,10 @@ public final class ReopeningWatch implements Supervisor.Client {
 
     @Override
     public void onSynced(long revision) {
-      ifCurrent(
-          () -> {
-            retry.succeeded();
-            listener.onSynced(revision);
-          });
+      ifCurrent(() -> {
+        retry.succeeded();
+        listener.onSynced(revision);
+      });
     }
 
     @Override

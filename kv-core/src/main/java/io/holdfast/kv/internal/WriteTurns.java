@@ -159,14 +159,13 @@ public final class WriteTurns {
 
     void report() {
       var unused =
-          running.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  result.complete(value);
-                } else {
-                  result.completeExceptionally(Waiting.causeOf(failure));
-                }
-              });
+          running.whenComplete((value, failure) -> {
+            if (failure == null) {
+              result.complete(value);
+            } else {
+              result.completeExceptionally(Waiting.causeOf(failure));
+            }
+          });
     }
   }
 }

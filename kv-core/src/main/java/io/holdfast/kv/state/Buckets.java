@@ -144,13 +144,12 @@ final class Buckets {
         before.remove(name);
       }
     }
-    before.forEach(
-        (name, gone) -> {
-          if (find(name) == null) {
-            tables.remove(name);
-          }
-          gone.table.end();
-        });
+    before.forEach((name, gone) -> {
+      if (find(name) == null) {
+        tables.remove(name);
+      }
+      gone.table.end();
+    });
     showUsage();
   }
 

@@ -160,12 +160,11 @@ final class KeyIndex {
   private NavigableSet<String> live() {
     if (live == null) {
       var index = new TreeSet<String>();
-      table.forEachTrace(
-          trace -> {
-            if (trace.newest().isLive()) {
-              index.add(trace.key());
-            }
-          });
+      table.forEachTrace(trace -> {
+        if (trace.newest().isLive()) {
+          index.add(trace.key());
+        }
+      });
       live = index;
     }
     return live;

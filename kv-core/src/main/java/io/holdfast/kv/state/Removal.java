@@ -71,12 +71,11 @@ interface Removal {
     var matching = new ArrayList<StoredEntry>();
     if (KeyFilter.literalPrefix(filter).isEmpty()) {
       var compiled = KeyFilter.of(filter);
-      bucket.table.forEachEntry(
-          stored -> {
-            if (compiled.matches(stored.key())) {
-              matching.add(stored);
-            }
-          });
+      bucket.table.forEachEntry(stored -> {
+        if (compiled.matches(stored.key())) {
+          matching.add(stored);
+        }
+      });
     } else {
       bucket.order.forEachMatch(filter, trace -> matching.addAll(trace.all()));
       matching.sort(Comparator.comparingLong(StoredEntry::revision));

@@ -93,9 +93,8 @@ public final class SnapshotRestore {
       }
       entry
           .owner()
-          .ifPresent(
-              owner ->
-                  owned.computeIfAbsent(owner, first -> new ArrayList<>()).add(new Leased(entry)));
+          .ifPresent(owner ->
+              owned.computeIfAbsent(owner, first -> new ArrayList<>()).add(new Leased(entry)));
     }
     // The reader is sequential, so these must be consumed too.
     bucket.foreign().forEach(skipped -> {});

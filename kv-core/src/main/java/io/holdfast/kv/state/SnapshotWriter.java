@@ -122,12 +122,11 @@ final class SnapshotWriter {
       out.varint(bucket.sourcePositions().size());
       bucket
           .sourcePositions()
-          .forEach(
-              (source, position) -> {
-                out.string(source);
-                out.varint(position.incarnation());
-                out.varint(position.revision());
-              });
+          .forEach((source, position) -> {
+            out.string(source);
+            out.varint(position.incarnation());
+            out.varint(position.revision());
+          });
     }
     if (version > WITH_MEMBERS) {
       out.list(

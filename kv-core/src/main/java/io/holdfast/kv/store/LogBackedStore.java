@@ -235,13 +235,11 @@ public final class LogBackedStore implements LocalStore {
   public CompletableFuture<AppliedState.Captured> capture() {
     return requests
         .withTimeout(log.readBarrier(), this::barrierTimeout)
-        .thenCompose(
-            passed ->
-                log.atOneRevision(
-                    () -> {
-                      state.requireSound();
-                      return state.capture();
-                    }));
+        .thenCompose(passed ->
+            log.atOneRevision(() -> {
+              state.requireSound();
+              return state.capture();
+            }));
   }
 
   @Override
@@ -341,16 +339,15 @@ public final class LogBackedStore implements LocalStore {
     }
     CompletionStage<Boolean> passing =
         requests.withTimeout(Requests.map(barrier, passed -> true), this::barrierTimeout);
-    passing.whenComplete(
-        (passed, failure) -> {
-          if (failure == null) {
-            watch.start();
-          } else {
-            watch.end(
-                new UnavailableException(
-                    "could not start a watch on bucket '" + bucket + "'", failure));
-          }
-        });
+    passing.whenComplete((passed, failure) -> {
+      if (failure == null) {
+        watch.start();
+      } else {
+        watch.end(
+            new UnavailableException(
+                "could not start a watch on bucket '" + bucket + "'", failure));
+      }
+    });
     return watch;
   }
 

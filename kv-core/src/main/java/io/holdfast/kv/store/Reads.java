@@ -122,19 +122,18 @@ final class Reads {
 
   /** See {@link Compaction.Store#markers}. Scans on the calling thread. */
   CompletionStage<Listing<Entry>> markers(String bucket, long from, long to) {
-    return now(
-        () -> {
-          BucketView view = view(bucket);
-          var found = new ArrayList<Entry>();
-          for (Entry next = view.next(from, ">");
-              next != null && next.revision() <= to;
-              next = view.next(next.revision() + 1, ">")) {
-            if (next.isMarker() && found.add(next) && found.size() == Compaction.PAGE) {
-              return new Listing<>(found, next.revision());
-            }
-          }
-          return new Listing<>(found, to);
-        });
+    return now(() -> {
+      BucketView view = view(bucket);
+      var found = new ArrayList<Entry>();
+      for (Entry next = view.next(from, ">");
+          next != null && next.revision() <= to;
+          next = view.next(next.revision() + 1, ">")) {
+        if (next.isMarker() && found.add(next) && found.size() == Compaction.PAGE) {
+          return new Listing<>(found, next.revision());
+        }
+      }
+      return new Listing<>(found, to);
+    });
   }
 
   CompletableFuture<List<BucketStatus>> statuses() {
@@ -214,16 +213,15 @@ final class Reads {
     var answer = new CompletableFuture<Listing<Entry>>();
     long startNanos = events.begin();
     BooleanSupplier over = () -> answer.isDone() || abandoned.getAsBoolean();
-    copy.whenComplete(
-        (found, failure) -> {
-          if (failure != null) {
-            answer.completeExceptionally(Waiting.causeOf(failure));
-          } else {
-            Executor thread = found.isQuick() ? Runnable::run : callbacks;
-            Futures.forward(
-                CompletableFuture.supplyAsync(() -> found.listing(wanted, over), thread), answer);
-          }
-        });
+    copy.whenComplete((found, failure) -> {
+      if (failure != null) {
+        answer.completeExceptionally(Waiting.causeOf(failure));
+      } else {
+        Executor thread = found.isQuick() ? Runnable::run : callbacks;
+        Futures.forward(
+            CompletableFuture.supplyAsync(() -> found.listing(wanted, over), thread), answer);
+      }
+    });
     return timed(
         RequestKind.LIST,
         startNanos,
@@ -280,14 +278,13 @@ final class Reads {
     if (view == null) {
       // A lagging replica may not have the bucket yet. Its absence is certain only after a barrier.
       CompletionStage<Void> barrier = log.readBarrier();
-      barrier.whenComplete(
-          (passed, failure) -> {
-            if (failure == null) {
-              poll(read);
-            } else {
-              read.answer().completeExceptionally(failure);
-            }
-          });
+      barrier.whenComplete((passed, failure) -> {
+        if (failure == null) {
+          poll(read);
+        } else {
+          read.answer().completeExceptionally(failure);
+        }
+      });
     } else {
       if (view.lastRevision() < read.revision()) {
         // A follower then learns of the commit at once, instead of with the next heartbeat.
@@ -316,14 +313,13 @@ final class Reads {
     boolean over = closed || !state.isSound();
     if (over || view == null || view.lastRevision() >= read.revision()) {
       now(() -> newest(read.bucket(), read.key()))
-          .whenComplete(
-              (found, failure) -> {
-                if (failure != null) {
-                  read.answer().completeExceptionally(failure);
-                } else {
-                  read.answer().complete(found);
-                }
-              });
+          .whenComplete((found, failure) -> {
+            if (failure != null) {
+              read.answer().completeExceptionally(failure);
+            } else {
+              read.answer().complete(found);
+            }
+          });
       return;
     }
     scheduler.schedule(RETRY, () -> poll(read));

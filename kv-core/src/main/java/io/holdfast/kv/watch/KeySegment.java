@@ -119,12 +119,11 @@ final class KeySegment {
   /** Returns a segment of the keys whose next hash bit after {@link #depth} is {@code bit}. */
   KeySegment half(int bit) {
     var kept = new ArrayList<Object>(live);
-    forEach(
-        each -> {
-          if ((hash(KeyTrace.keyOf(each)) >>> (31 - depth) & 1) == bit) {
-            kept.add(each);
-          }
-        });
+    forEach(each -> {
+      if ((hash(KeyTrace.keyOf(each)) >>> (31 - depth) & 1) == bit) {
+        kept.add(each);
+      }
+    });
     return of(depth + 1, kept);
   }
 

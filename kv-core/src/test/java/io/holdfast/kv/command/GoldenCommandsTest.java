@@ -37,21 +37,20 @@ class GoldenCommandsTest {
     Map<String, String> golden = golden();
 
     commands()
-        .forEach(
-            (name, command) -> {
-              var batch =
-                  new CommandBatch(
-                      new WallTime(1_700_000_000_123_456_789L),
-                      new LeaseTime(5_000_000_000L),
-                      List.of(command));
-              String hex = HexFormat.of().formatHex(CommandCodec.encode(batch));
+        .forEach((name, command) -> {
+          var batch =
+              new CommandBatch(
+                  new WallTime(1_700_000_000_123_456_789L),
+                  new LeaseTime(5_000_000_000L),
+                  List.of(command));
+          String hex = HexFormat.of().formatHex(CommandCodec.encode(batch));
 
-              assertEquals(golden.get(name), hex, "bytes of " + name);
-              assertEquals(
-                  batch,
-                  CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(golden.get(name)))),
-                  "meaning of " + name);
-            });
+          assertEquals(golden.get(name), hex, "bytes of " + name);
+          assertEquals(
+              batch,
+              CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(golden.get(name)))),
+              "meaning of " + name);
+        });
     assertEquals(golden.keySet(), commands().keySet());
   }
 

@@ -76,10 +76,9 @@ class WriteTurnsTest {
   void shouldKeepTheTurnOfACancelledEditAndPassThatOfAWriteThatThrows() {
     turns.edit(() -> edit).toCompletableFuture().cancel(false);
     CompletionStage<String> invalid =
-        turns.edit(
-            () -> {
-              throw new InvalidArgumentException("invalid");
-            });
+        turns.edit(() -> {
+          throw new InvalidArgumentException("invalid");
+        });
     write("a");
     assertEquals(List.of(), sent);
 

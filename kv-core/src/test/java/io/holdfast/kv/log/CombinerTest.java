@@ -48,13 +48,11 @@ class CombinerTest {
     var running = new CountDownLatch(1);
     var end = new CountDownLatch(1);
     var runner =
-        new Thread(
-            () ->
-                combiner.run(
-                    () -> {
-                      running.countDown();
-                      await(end);
-                    }));
+        new Thread(() ->
+            combiner.run(() -> {
+              running.countDown();
+              await(end);
+            }));
     runner.start();
     running.await();
     var held = new Thread(() -> combiner.run(() -> order.add("held")), "held");
@@ -80,12 +78,11 @@ class CombinerTest {
           throw new InternalError("thrown on purpose");
         };
 
-    combiner.run(
-        () -> {
-          combiner.run(failing);
-          combiner.run(() -> order.add("queued"));
-          failing.run();
-        });
+    combiner.run(() -> {
+      combiner.run(failing);
+      combiner.run(() -> order.add("queued"));
+      failing.run();
+    });
     combiner.run(() -> order.add("later"));
 
     assertEquals(List.of("queued", "later"), order);

@@ -75,11 +75,10 @@ class DirectLogTest {
       var done = new CountDownLatch(threads);
       for (int t = 0; t < threads; t++) {
         String name = "t" + t;
-        real.execute(
-            () -> {
-              submitInTurn(busy, name, each);
-              done.countDown();
-            });
+        real.execute(() -> {
+          submitInTurn(busy, name, each);
+          done.countDown();
+        });
       }
       assertTrue(done.await(60, TimeUnit.SECONDS), "submitting threads are stuck");
     }
@@ -170,10 +169,9 @@ class DirectLogTest {
   @Test
   void shouldFailAReadThatThrowsAndKeepAcceptingCommands() {
     CompletableFuture<Object> look =
-        log.atOneRevision(
-            () -> {
-              throw new IllegalArgumentException("bad look");
-            });
+        log.atOneRevision(() -> {
+          throw new IllegalArgumentException("bad look");
+        });
 
     assertInstanceOf(
         IllegalArgumentException.class,

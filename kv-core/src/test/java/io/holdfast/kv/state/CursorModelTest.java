@@ -116,14 +116,11 @@ class CursorModelTest {
         now.computeIfAbsent(next.key(), unseen -> new TreeSet<>()).add(next.revision());
         written.merge(next.key(), next.revision(), Math::max);
       }
-      kept.forEach(
-          (key, before) -> {
-            TreeSet<Long> left = now.get(key);
-            long newest = left == null ? 0 : left.last();
-            ended
-                .computeIfAbsent(key, unseen -> new HashSet<>())
-                .addAll(before.tailSet(newest + 1));
-          });
+      kept.forEach((key, before) -> {
+        TreeSet<Long> left = now.get(key);
+        long newest = left == null ? 0 : left.last();
+        ended.computeIfAbsent(key, unseen -> new HashSet<>()).addAll(before.tailSet(newest + 1));
+      });
       kept = now;
     }
   }

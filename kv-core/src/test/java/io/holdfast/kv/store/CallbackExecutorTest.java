@@ -60,10 +60,9 @@ class CallbackExecutorTest {
 
   @Test
   void shouldRunLaterTasksAfterOneThrows() {
-    callbacks.execute(
-        () -> {
-          throw new IllegalStateException("on purpose");
-        });
+    callbacks.execute(() -> {
+      throw new IllegalStateException("on purpose");
+    });
     callbacks.execute(() -> ran.add(1));
 
     threads.remove().run();
@@ -74,10 +73,9 @@ class CallbackExecutorTest {
   @Test
   void shouldRunTasksOnTheCallingThreadAfterTheExecutorIsClosed() {
     var closed =
-        new CallbackExecutor(
-            task -> {
-              throw new RejectedExecutionException("closed on purpose");
-            });
+        new CallbackExecutor(task -> {
+          throw new RejectedExecutionException("closed on purpose");
+        });
 
     closed.execute(() -> ran.add(1));
     closed.execute(() -> ran.add(2));

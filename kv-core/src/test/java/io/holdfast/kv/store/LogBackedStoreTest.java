@@ -150,10 +150,9 @@ class LogBackedStoreTest {
   private void breakState() {
     state
         .view()
-        .addBucketsListener(
-            () -> {
-              throw new IllegalStateException("broken on purpose");
-            });
+        .addBucketsListener(() -> {
+          throw new IllegalStateException("broken on purpose");
+        });
   }
 
   @Test

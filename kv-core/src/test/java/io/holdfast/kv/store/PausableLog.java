@@ -83,18 +83,16 @@ final class PausableLog implements CommandLog {
       return call.get();
     }
     var answer = new CompletableFuture<T>();
-    held.add(
-        () -> {
-          CompletionStage<T> real = call.get();
-          real.whenComplete(
-              (value, failure) -> {
-                if (failure != null) {
-                  answer.completeExceptionally(failure);
-                } else {
-                  answer.complete(value);
-                }
-              });
-        });
+    held.add(() -> {
+      CompletionStage<T> real = call.get();
+      real.whenComplete((value, failure) -> {
+        if (failure != null) {
+          answer.completeExceptionally(failure);
+        } else {
+          answer.complete(value);
+        }
+      });
+    });
     return answer;
   }
 }

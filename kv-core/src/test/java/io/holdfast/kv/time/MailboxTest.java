@@ -23,10 +23,9 @@ class MailboxTest {
 
   @Test
   void shouldRunTheNextTaskWhenOneThrowsAnException() {
-    mailbox.execute(
-        () -> {
-          throw new IllegalStateException("thrown on purpose");
-        });
+    mailbox.execute(() -> {
+      throw new IllegalStateException("thrown on purpose");
+    });
     mailbox.execute(() -> ran.add("next"));
 
     runThread();
@@ -36,10 +35,9 @@ class MailboxTest {
 
   @Test
   void shouldRunTheNextTaskWhenOneThrowsAnError() {
-    mailbox.execute(
-        () -> {
-          throw new AssertionError("thrown on purpose");
-        });
+    mailbox.execute(() -> {
+      throw new AssertionError("thrown on purpose");
+    });
     mailbox.execute(() -> ran.add("next"));
 
     runThread();
@@ -59,12 +57,11 @@ class MailboxTest {
 
   @Test
   void shouldRunANestedTaskAfterTheCurrentOne() {
-    mailbox.run(
-        () -> {
-          mailbox.run(() -> ran.add("added"));
-          mailbox.execute(() -> ran.add("later"));
-          ran.add("first");
-        });
+    mailbox.run(() -> {
+      mailbox.run(() -> ran.add("added"));
+      mailbox.execute(() -> ran.add("later"));
+      ran.add("first");
+    });
 
     assertEquals(List.of("first", "added", "later"), ran);
   }
@@ -107,22 +104,20 @@ class MailboxTest {
     var closed = new Mailbox(MailboxTest::refuse);
     int many = 1_000;
 
-    closed.run(
-        () -> {
-          for (int i = 0; i < many; i++) {
-            closed.execute(() -> ran.add("task"));
-          }
-        });
+    closed.run(() -> {
+      for (int i = 0; i < many; i++) {
+        closed.execute(() -> ran.add("task"));
+      }
+    });
 
     assertEquals(many, ran.size());
   }
 
   @Test
   void shouldRunTheNextTaskWhenLoggingAFailureFailsToo() {
-    mailbox.execute(
-        () -> {
-          throw new Unprintable();
-        });
+    mailbox.execute(() -> {
+      throw new Unprintable();
+    });
     mailbox.execute(() -> ran.add("next"));
 
     runThread();
@@ -143,13 +138,12 @@ class MailboxTest {
   void shouldRunEveryTaskAfterTheExecutorHasThrownAnError() {
     var failures = new ArrayDeque<>(List.of(new InternalError("thrown on purpose")));
     var failing =
-        new Mailbox(
-            task -> {
-              if (!failures.isEmpty()) {
-                throw failures.remove();
-              }
-              thread.add(task);
-            });
+        new Mailbox(task -> {
+          if (!failures.isEmpty()) {
+            throw failures.remove();
+          }
+          thread.add(task);
+        });
 
     assertThrows(InternalError.class, () -> failing.execute(() -> ran.add("first")));
     failing.execute(() -> ran.add("second"));

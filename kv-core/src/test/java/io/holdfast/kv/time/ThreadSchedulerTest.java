@@ -147,11 +147,10 @@ class ThreadSchedulerTest {
     var runs = new AtomicInteger();
     var ran = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.on("test", pool)) {
-      scheduler.execute(
-          () -> {
-            runs.incrementAndGet();
-            ran.countDown();
-          });
+      scheduler.execute(() -> {
+        runs.incrementAndGet();
+        ran.countDown();
+      });
 
       assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "the task was lost");
     } finally {

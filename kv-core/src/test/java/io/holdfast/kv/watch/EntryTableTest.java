@@ -105,14 +105,13 @@ class EntryTableTest {
   private static CompletableFuture<Object> waiting(Supplier<Object> read) {
     var answer = new CompletableFuture<Object>();
     var reader =
-        new Thread(
-            () -> {
-              try {
-                answer.complete(read.get());
-              } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            answer.complete(read.get());
+          } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+          }
+        });
     reader.setDaemon(true);
     reader.start();
     return answer;

@@ -43,12 +43,11 @@ class FilterScanTest {
       for (int look = 0; look < 5; look++) {
         long from = random.nextLong(revision + 1) + 1;
         var expected = new ArrayList<Long>();
-        table.forEachEntry(
-            each -> {
-              if (each.revision() >= from && filter.matches(each.key())) {
-                expected.add(each.revision());
-              }
-            });
+        table.forEachEntry(each -> {
+          if (each.revision() >= from && filter.matches(each.key())) {
+            expected.add(each.revision());
+          }
+        });
         assertEquals(expected, revisions(scan, from));
         for (int i = 0; i < 40; i++) {
           change(random);

@@ -61,10 +61,9 @@ final class CandidacyHandle implements Candidacy {
     return context.around(
         loop.election
             .waiting(candidate)
-            .thenCompose(
-                next ->
-                    next.map(this::resignTo)
-                        .orElseGet(() -> CompletableFuture.completedFuture(false))));
+            .thenCompose(next ->
+                next.map(this::resignTo)
+                    .orElseGet(() -> CompletableFuture.completedFuture(false))));
   }
 
   private CompletableFuture<Boolean> resignTo(LockStatus.Waiter next) {

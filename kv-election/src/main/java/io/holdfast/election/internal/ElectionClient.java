@@ -48,13 +48,12 @@ public final class ElectionClient implements Elections {
     var resigned = candidacies.closeAsync();
     return locks
         .drainAsync(longest)
-        .thenApply(
-            report -> {
-              if (!report.isComplete() && !resigned.isDone() && !longest.isZero()) {
-                warnOfLeader("drain", longest);
-              }
-              return report.isComplete();
-            });
+        .thenApply(report -> {
+          if (!report.isComplete() && !resigned.isDone() && !longest.isZero()) {
+            warnOfLeader("drain", longest);
+          }
+          return report.isComplete();
+        });
   }
 
   @Override

@@ -80,15 +80,14 @@ final class ElectionMeters implements ElectionListener {
           "Revision in the epoch of this process's newest term; 0: none yet",
           Math::max,
           epoch::get);
-      STATE_TAGS.forEach(
-          (type, tag) ->
-              shared.gauge(
-                  "holdfast.election.candidacies",
-                  "Candidacies of this process by state",
-                  Long::sum,
-                  () -> users.stream().filter(user -> isIn(type, user)).count(),
-                  "state",
-                  tag));
+      STATE_TAGS.forEach((type, tag) ->
+          shared.gauge(
+              "holdfast.election.candidacies",
+              "Candidacies of this process by state",
+              Long::sum,
+              () -> users.stream().filter(user -> isIn(type, user)).count(),
+              "state",
+              tag));
     }
 
     private static boolean isIn(Class<? extends CandidacyState> state, Object user) {
@@ -98,16 +97,15 @@ final class ElectionMeters implements ElectionListener {
     void leads(MutexHandle leadership, Runnable afterwards) {
       epoch.accumulateAndGet(leadership.token().revision(), Math::max);
       var term = leading.start();
-      leadership.onState(
-          now -> {
-            if (now instanceof HoldState.Lost loss) {
-              lost.count(loss.reason());
-            }
-            if (now instanceof HoldState.Lost || now instanceof HoldState.Released) {
-              term.stop();
-              afterwards.run();
-            }
-          });
+      leadership.onState(now -> {
+        if (now instanceof HoldState.Lost loss) {
+          lost.count(loss.reason());
+        }
+        if (now instanceof HoldState.Lost || now instanceof HoldState.Released) {
+          term.stop();
+          afterwards.run();
+        }
+      });
     }
   }
 

@@ -81,28 +81,26 @@ public final class MutexElection implements Election {
     var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);
     var elected = new CompletableFuture<T>();
     var unused =
-        granted.whenComplete(
-            (held, error) -> {
-              try {
-                campaign.ended(held, error);
-                if (error != null) {
-                  elected.completeExceptionally(error);
-                } else if (!elected.complete(term.apply(held))) {
-                  var unusedRelease = held.releaseAsync();
-                }
-              } catch (Error e) {
-                onError.accept(e);
-                elected.completeExceptionally(e);
-              }
-            });
+        granted.whenComplete((held, error) -> {
+          try {
+            campaign.ended(held, error);
+            if (error != null) {
+              elected.completeExceptionally(error);
+            } else if (!elected.complete(term.apply(held))) {
+              var unusedRelease = held.releaseAsync();
+            }
+          } catch (Error e) {
+            onError.accept(e);
+            elected.completeExceptionally(e);
+          }
+        });
     var unusedWithdrawal =
-        elected.whenComplete(
-            (leadership, error) -> {
-              // After an error in the callback above, nobody else has the grant.
-              if (!granted.cancel(false) && error != null) {
-                var unusedRelease = granted.thenCompose(held -> held.releaseAsync());
-              }
-            });
+        elected.whenComplete((leadership, error) -> {
+          // After an error in the callback above, nobody else has the grant.
+          if (!granted.cancel(false) && error != null) {
+            var unusedRelease = granted.thenCompose(held -> held.releaseAsync());
+          }
+        });
     return elected;
   }
 
@@ -128,20 +126,18 @@ public final class MutexElection implements Election {
   CompletableFuture<Optional<LockStatus.Waiter>> waiting(String owner) {
     return locks
         .statusAsync(name())
-        .thenApply(
-            status ->
-                status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
+        .thenApply(status ->
+            status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
   }
 
   /** Finds the leader if its {@link ScheduleLabel} lacks a method. */
   public CompletableFuture<Optional<Leader>> leaderWithout(String method) {
     return locks
         .holderAsync(name())
-        .thenApply(
-            found ->
-                found
-                    .filter(holder -> ScheduleLabel.lacks(holder.value(), method))
-                    .map(MutexElection::leader));
+        .thenApply(found ->
+            found
+                .filter(holder -> ScheduleLabel.lacks(holder.value(), method))
+                .map(MutexElection::leader));
   }
 
   /** Returns why the store is unreachable, or empty if it responds. */
@@ -164,9 +160,8 @@ public final class MutexElection implements Election {
   private static List<Candidate> candidates(LockStatus status) {
     return Stream.concat(
             status.holder().filter(MutexElection::leads).stream()
-                .map(
-                    holder ->
-                        new Candidate(holder.owner(), ScheduleLabel.hide(holder.value()), true)),
+                .map(holder ->
+                    new Candidate(holder.owner(), ScheduleLabel.hide(holder.value()), true)),
             status.waiters().stream()
                 .map(next -> new Candidate(next.owner(), ScheduleLabel.hide(next.value()), false)))
         .toList();

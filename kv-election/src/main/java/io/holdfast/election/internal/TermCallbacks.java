@@ -55,14 +55,13 @@ final class TermCallbacks implements TermHandler {
   @Override
   public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
     Runnable call = () -> listener.onRevoked(term, reason);
-    mailbox.execute(
-        () -> {
-          if (leading == term) {
-            leading = null;
-            notifyListener(reason, call);
-          }
-          afterwards.run();
-        });
+    mailbox.execute(() -> {
+      if (leading == term) {
+        leading = null;
+        notifyListener(reason, call);
+      }
+      afterwards.run();
+    });
   }
 
   private void notifyListener(Object event, Runnable call) {

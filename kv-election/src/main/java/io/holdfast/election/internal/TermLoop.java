@@ -332,14 +332,13 @@ public final class TermLoop implements Supervisor.Client {
 
   private CompletableFuture<Void> target(Target wished, Revocation reason) {
     var settled = new CompletableFuture<Void>();
-    mailbox.run(
-        () -> {
-          if (target != Target.CLOSE) {
-            target = wished;
-          }
-          settling.add(settled);
-          interrupt(reason);
-        });
+    mailbox.run(() -> {
+      if (target != Target.CLOSE) {
+        target = wished;
+      }
+      settling.add(settled);
+      interrupt(reason);
+    });
     return settled;
   }
 
@@ -362,28 +361,26 @@ public final class TermLoop implements Supervisor.Client {
   /** See {@link Candidacy#resignAsync}. */
   CompletableFuture<Void> resign() {
     var settled = new CompletableFuture<Void>();
-    mailbox.run(
-        () -> {
-          if (term != null || state instanceof CandidacyState.Ending) {
-            settling.add(settled);
-            interrupt(new Revocation.Resigned());
-          } else {
-            complete(settled);
-          }
-        });
+    mailbox.run(() -> {
+      if (term != null || state instanceof CandidacyState.Ending) {
+        settling.add(settled);
+        interrupt(new Revocation.Resigned());
+      } else {
+        complete(settled);
+      }
+    });
     return settled;
   }
 
   /** See {@link Candidacy#resume}. */
   void resume() {
-    mailbox.run(
-        () -> {
-          if (target == Target.PAUSE) {
-            target = Target.CAMPAIGN;
-            if (state instanceof CandidacyState.Paused) {
-              settle();
-            }
-          }
-        });
+    mailbox.run(() -> {
+      if (target == Target.PAUSE) {
+        target = Target.CAMPAIGN;
+        if (state instanceof CandidacyState.Paused) {
+          settle();
+        }
+      }
+    });
   }
 }

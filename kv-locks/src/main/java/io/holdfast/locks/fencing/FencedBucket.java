@@ -109,22 +109,20 @@ public final class FencedBucket {
     return bucket
         .getAsync(key)
         .thenCompose(found -> write(key, token, found, change.apply(checked(found, token))))
-        .exceptionallyCompose(
-            failure ->
-                triesLeft > 1 && wasOvertaken(failure)
-                    ? attempt(key, token, change, triesLeft - 1)
-                    : CompletableFuture.failedStage(failure));
+        .exceptionallyCompose(failure ->
+            triesLeft > 1 && wasOvertaken(failure)
+                ? attempt(key, token, change, triesLeft - 1)
+                : CompletableFuture.failedStage(failure));
   }
 
   private Optional<Entry> checked(Optional<Entry> found, FencingToken token) {
     found
         .flatMap(entry -> FenceHeaders.read(name -> entry.headers().first(name).orElse(null)))
         .filter(newest -> newest.isAfter(token))
-        .ifPresent(
-            newest -> {
-              throw new StaleTokenException(
-                  bucket.name() + "/" + found.orElseThrow().key(), token, newest);
-            });
+        .ifPresent(newest -> {
+          throw new StaleTokenException(
+              bucket.name() + "/" + found.orElseThrow().key(), token, newest);
+        });
     return found;
   }
 

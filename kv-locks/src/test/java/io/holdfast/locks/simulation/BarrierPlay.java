@@ -90,14 +90,13 @@ final class BarrierPlay implements Play {
     calls++;
     var call = member.locks().cyclicBarrier("b", parties).awaitAsync(patience);
     var unused =
-        call.whenComplete(
-            (place, error) -> {
-              if (error == null) {
-                toldPassed++;
-              } else if (error instanceof BarrierBrokenException) {
-                toldBroken++;
-              }
-            });
+        call.whenComplete((place, error) -> {
+          if (error == null) {
+            toldPassed++;
+          } else if (error instanceof BarrierBrokenException) {
+            toldBroken++;
+          }
+        });
     return call;
   }
 

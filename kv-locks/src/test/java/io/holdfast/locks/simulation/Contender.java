@@ -146,27 +146,25 @@ final class Contender implements Victim {
         locks
             .mutex(drawLock())
             .acquireAsync(Duration.ofHours(1))
-            .whenComplete(
-                (held, error) -> {
-                  if (held == null) {
-                    witnesses.starved(process.name(), error);
-                    busy--;
-                  } else {
-                    hold(held, Duration.ZERO, () -> busy--);
-                  }
-                });
+            .whenComplete((held, error) -> {
+              if (held == null) {
+                witnesses.starved(process.name(), error);
+                busy--;
+              } else {
+                hold(held, Duration.ZERO, () -> busy--);
+              }
+            });
   }
 
   private void afterwards(CompletableFuture<Optional<MutexHandle>> attempt, Duration shortest) {
     var unused =
-        attempt.whenComplete(
-            (held, error) -> {
-              if (held != null && held.isPresent()) {
-                hold(held.get(), shortest, this::rest);
-              } else {
-                rest();
-              }
-            });
+        attempt.whenComplete((held, error) -> {
+          if (held != null && held.isPresent()) {
+            hold(held.get(), shortest, this::rest);
+          } else {
+            rest();
+          }
+        });
   }
 
   /** Reads the resource, waits for a while, writes it back and releases the lock. */
@@ -202,13 +200,12 @@ final class Contender implements Victim {
     witnesses.givenBack(process.name(), held);
     var unused =
         held.releaseAsync()
-            .whenComplete(
-                (outcome, error) -> {
-                  if (outcome == ReleaseOutcome.RESTING) {
-                    witnesses.rests.rested(held, shortest);
-                  }
-                  afterwards.run();
-                });
+            .whenComplete((outcome, error) -> {
+              if (outcome == ReleaseOutcome.RESTING) {
+                witnesses.rests.rested(held, shortest);
+              }
+              afterwards.run();
+            });
   }
 
   /** The process closes everything and starts again. */

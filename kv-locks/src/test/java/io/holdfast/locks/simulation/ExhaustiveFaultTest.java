@@ -93,10 +93,8 @@ class ExhaustiveFaultTest {
 
     boolean found =
         choices(20, 1).stream()
-            .map(
-                faults ->
-                    FaultScenario.run(
-                        SimulatedWorld.of(1), faults, withoutOwners, Backend.HOLDFAST))
+            .map(faults ->
+                FaultScenario.run(SimulatedWorld.of(1), faults, withoutOwners, Backend.HOLDFAST))
             .anyMatch(run -> !run.violations().isEmpty());
 
     assertTrue(found, "no run noticed");

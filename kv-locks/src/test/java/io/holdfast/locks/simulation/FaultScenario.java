@@ -149,14 +149,13 @@ final class FaultScenario {
           locks
               .mutex(left.get(0))
               .acquireAsync(LONGEST_WAIT)
-              .whenComplete(
-                  (held, error) -> {
-                    if (held == null) {
-                      process.scheduler().schedule(Duration.ofMillis(10), this::next);
-                    } else {
-                      work(held);
-                    }
-                  });
+              .whenComplete((held, error) -> {
+                if (held == null) {
+                  process.scheduler().schedule(Duration.ofMillis(10), this::next);
+                } else {
+                  work(held);
+                }
+              });
     }
 
     private void work(MutexHandle held) {

@@ -132,15 +132,14 @@ final class Fleet {
     long[] seen = {0};
     world
         .server()
-        .observe(
-            (header, command, outcome, after) -> {
-              BucketView bucket = after.bucket(BUCKET);
-              if (bucket != null && bucket.lastRevision() != seen[0]) {
-                var changes = entries(bucket, seen[0] + 1);
-                seen[0] = bucket.lastRevision();
-                play.changed(changes);
-              }
-            });
+        .observe((header, command, outcome, after) -> {
+          BucketView bucket = after.bucket(BUCKET);
+          if (bucket != null && bucket.lastRevision() != seen[0]) {
+            var changes = entries(bucket, seen[0] + 1);
+            seen[0] = bucket.lastRevision();
+            play.changed(changes);
+          }
+        });
   }
 
   private static List<Entry> entries(BucketView bucket, long from) {
@@ -211,10 +210,8 @@ final class Fleet {
   private void closeAll() {
     var closing =
         living().stream()
-            .map(
-                member ->
-                    CompletableFuture.allOf(
-                        member.locks().closeAsync(), member.leases().closeAsync()))
+            .map(member ->
+                CompletableFuture.allOf(member.locks().closeAsync(), member.leases().closeAsync()))
             .toList();
     if (!world
         .time()

@@ -37,14 +37,13 @@ final class FreeLocksAreTaken implements LockChecker {
     }
     freeSince
         .keySet()
-        .removeIf(
-            lock -> {
-              boolean over = after.holders().containsKey(lock) || after.tickets(lock).isEmpty();
-              if (over) {
-                check(lock, now);
-              }
-              return over;
-            });
+        .removeIf(lock -> {
+          boolean over = after.holders().containsKey(lock) || after.tickets(lock).isEmpty();
+          if (over) {
+            check(lock, now);
+          }
+          return over;
+        });
   }
 
   private void check(String lock, Duration now) {

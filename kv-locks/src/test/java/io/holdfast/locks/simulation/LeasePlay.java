@@ -72,12 +72,11 @@ final class LeasePlay implements Play {
         .thenCompose(renewed -> pause(process))
         .exceptionally(lost -> null)
         .thenCompose(done -> lease.revokeAsync())
-        .thenRun(
-            () -> {
-              if (liveKeys.contains(key)) {
-                fleet.violations.add("REVOKED", key + " has outlived " + lease);
-              }
-            });
+        .thenRun(() -> {
+          if (liveKeys.contains(key)) {
+            fleet.violations.add("REVOKED", key + " has outlived " + lease);
+          }
+        });
   }
 
   private static CompletableFuture<Void> pause(Fleet.Member process) {
@@ -135,18 +134,16 @@ final class LeasePlay implements Play {
   @Override
   public void settled(List<Fleet.Member> living) {
     var expected = new HashSet<String>();
-    memberships.forEach(
-        (membership, process) -> {
-          if (living.contains(process)) {
-            expected.add(membership.member().id());
-          }
-        });
-    views.forEach(
-        (process, view) -> {
-          if (living.contains(process) && !view.equals(expected)) {
-            fleet.violations.add(
-                "MEMBERS", process.process().name() + " sees " + view + ", not " + expected);
-          }
-        });
+    memberships.forEach((membership, process) -> {
+      if (living.contains(process)) {
+        expected.add(membership.member().id());
+      }
+    });
+    views.forEach((process, view) -> {
+      if (living.contains(process) && !view.equals(expected)) {
+        fleet.violations.add(
+            "MEMBERS", process.process().name() + " sees " + view + ", not " + expected);
+      }
+    });
   }
 }

@@ -35,14 +35,13 @@ final class MultiLockPlay implements Play, LockChecker {
   public void settled(LockTable after) {
     for (var hold : open) {
       hold.tokens()
-          .forEach(
-              (name, token) -> {
-                var holder = after.holders().get(name);
-                if ((holder == null || !holder.token().equals(token)) && hold.held()) {
-                  fleet.violations.add(
-                      "ALL HELD", name + " " + token + " is said to be held, not " + holder);
-                }
-              });
+          .forEach((name, token) -> {
+            var holder = after.holders().get(name);
+            if ((holder == null || !holder.token().equals(token)) && hold.held()) {
+              fleet.violations.add(
+                  "ALL HELD", name + " " + token + " is said to be held, not " + holder);
+            }
+          });
     }
   }
 
@@ -55,10 +54,9 @@ final class MultiLockPlay implements Play, LockChecker {
     if (fleet.random.nextInt(6) == 0) {
       member.soon(patience, () -> asked.cancel(false));
     }
-    return asked.thenCompose(
-        held ->
-            held.map(all -> work(member, all))
-                .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    return asked.thenCompose(held ->
+        held.map(all -> work(member, all))
+            .orElseGet(() -> CompletableFuture.completedFuture(null)));
   }
 
   private CompletableFuture<ReleaseOutcome> work(Fleet.Member member, MultiHold held) {
@@ -69,11 +67,10 @@ final class MultiLockPlay implements Play, LockChecker {
         isLong ? Duration.ofSeconds(4) : Duration.ofMillis(200), () -> worked.complete(null));
     return member
         .engage(worked)
-        .thenCompose(
-            done -> {
-              open.remove(held);
-              return held.releaseAsync();
-            });
+        .thenCompose(done -> {
+          open.remove(held);
+          return held.releaseAsync();
+        });
   }
 
   @Override

@@ -112,12 +112,11 @@ class PlantedDefectsTest {
   static Transaction withoutOwners(Transaction transaction) {
     var operations =
         transaction.operations().stream()
-            .map(
-                operation ->
-                    operation instanceof Operation.Put put
-                        ? new Operation.Put(
-                            put.key(), put.value(), put.headers(), put.ttl(), null, put.rollup())
-                        : operation)
+            .map(operation ->
+                operation instanceof Operation.Put put
+                    ? new Operation.Put(
+                        put.key(), put.value(), put.headers(), put.ttl(), null, put.rollup())
+                    : operation)
             .toList();
     return new Transaction(transaction.conditions(), operations);
   }
@@ -144,11 +143,10 @@ class PlantedDefectsTest {
   private static Transaction withShorterRests(Transaction transaction) {
     var operations =
         transaction.operations().stream()
-            .map(
-                operation ->
-                    operation instanceof Operation.Put put && put.ttl().isFinite()
-                        ? put.withTtl(new Ttl(put.ttl().nanos() / 4))
-                        : operation)
+            .map(operation ->
+                operation instanceof Operation.Put put && put.ttl().isFinite()
+                    ? put.withTtl(new Ttl(put.ttl().nanos() / 4))
+                    : operation)
             .toList();
     return new Transaction(transaction.conditions(), operations);
   }

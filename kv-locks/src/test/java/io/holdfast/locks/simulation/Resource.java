@@ -31,21 +31,19 @@ final class Resource {
   record Seen(Optional<Set<Long>> fenced, Optional<Set<Long>> unfenced) {}
 
   void read(SimulatedClient reader, FencingToken token, Consumer<Seen> answer) {
-    travel(
-        () -> {
-          var seen = new Seen(fenced.read(token), unfenced.read(token));
-          travel(() -> reader.scheduler().execute(() -> answer.accept(seen)));
-        });
+    travel(() -> {
+      var seen = new Seen(fenced.read(token), unfenced.read(token));
+      travel(() -> reader.scheduler().execute(() -> answer.accept(seen)));
+    });
   }
 
   void write(SimulatedClient writer, FencingToken token, Seen seen, Runnable answered) {
     long element = nextElement++;
-    travel(
-        () -> {
-          seen.fenced().ifPresent(before -> fenced.write(token, before, element));
-          seen.unfenced().ifPresent(before -> unfenced.write(token, before, element));
-          travel(() -> writer.scheduler().execute(answered));
-        });
+    travel(() -> {
+      seen.fenced().ifPresent(before -> fenced.write(token, before, element));
+      seen.unfenced().ifPresent(before -> unfenced.write(token, before, element));
+      travel(() -> writer.scheduler().execute(answered));
+    });
   }
 
   SharedSet fenced() {

@@ -126,28 +126,26 @@ final class SharedContender implements Victim {
   private void hold(
       Discipline.Turn turn, CompletableFuture<Optional<Hold>> attempt, boolean isLast) {
     var unused =
-        attempt.whenComplete(
-            (held, error) -> {
-              if (held != null && held.isPresent()) {
-                note(held.get());
-                think(() -> work(turn, held.get(), isLast));
-              } else if (!isLast) {
-                rest();
-              }
-            });
+        attempt.whenComplete((held, error) -> {
+          if (held != null && held.isPresent()) {
+            note(held.get());
+            think(() -> work(turn, held.get(), isLast));
+          } else if (!isLast) {
+            rest();
+          }
+        });
   }
 
   private void work(Discipline.Turn turn, Hold held, boolean isLast) {
     var unused =
         turn.work()
             .apply(held)
-            .whenComplete(
-                (kept, error) -> {
-                  if (kept != null && kept != held) {
-                    note(kept);
-                  }
-                  think(() -> giveBack(kept == null ? held : kept, isLast));
-                });
+            .whenComplete((kept, error) -> {
+              if (kept != null && kept != held) {
+                note(kept);
+              }
+              think(() -> giveBack(kept == null ? held : kept, isLast));
+            });
   }
 
   private void note(Hold held) {
@@ -167,14 +165,13 @@ final class SharedContender implements Victim {
     } else {
       var unused =
           held.releaseAsync()
-              .whenComplete(
-                  (outcome, error) -> {
-                    if (isLast) {
-                      busy--;
-                    } else {
-                      rest();
-                    }
-                  });
+              .whenComplete((outcome, error) -> {
+                if (isLast) {
+                  busy--;
+                } else {
+                  rest();
+                }
+              });
     }
   }
 

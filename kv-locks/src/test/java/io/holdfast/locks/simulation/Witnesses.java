@@ -73,14 +73,12 @@ final class Witnesses {
 
   /** G28: no acknowledged update of a fenced resource is lost. */
   void checkResources() {
-    resources.forEach(
-        (lock, resource) -> {
-          if (!resource.fenced().lost().isEmpty()) {
-            violations.add(
-                "G28",
-                "updates of " + lock + " lost behind the fence: " + resource.fenced().lost());
-          }
-        });
+    resources.forEach((lock, resource) -> {
+      if (!resource.fenced().lost().isEmpty()) {
+        violations.add(
+            "G28", "updates of " + lock + " lost behind the fence: " + resource.fenced().lost());
+      }
+    });
   }
 
   /** G27, G30: nothing remains once all clients have closed and their markers have expired. */

@@ -96,13 +96,12 @@ record DeniedKeys(SubjectRules rules, String stream) {
     return filters.isEmpty()
         ? isDenied.test(all)
         : filters.stream()
-            .map(
-                each ->
-                    each instanceof String text
-                            && Subjects.isPattern(text)
-                            && Subjects.covers(all, text)
-                        ? text
-                        : all)
+            .map(each ->
+                each instanceof String text
+                        && Subjects.isPattern(text)
+                        && Subjects.covers(all, text)
+                    ? text
+                    : all)
             .anyMatch(isDenied);
   }
 

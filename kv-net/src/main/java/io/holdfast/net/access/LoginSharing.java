@@ -105,11 +105,10 @@ final class LoginSharing implements ClusterLink {
 
   @Override
   public void serve(Function<byte[], CompletionStage<byte[]>> handler) {
-    link.serve(
-        request ->
-            request.length > 0 && request[0] == KIND
-                ? CompletableFuture.completedFuture(request).thenApply(this::answer)
-                : handler.apply(request));
+    link.serve(request ->
+        request.length > 0 && request[0] == KIND
+            ? CompletableFuture.completedFuture(request).thenApply(this::answer)
+            : handler.apply(request));
   }
 
   @Override

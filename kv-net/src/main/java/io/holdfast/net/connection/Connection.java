@@ -157,12 +157,11 @@ final class Connection implements Receiver, Backlogs.Reader {
     if (queuedBytes.addAndGet(size) > maxPendingBytes) {
       loop.execute(this::dropSlowClient);
     }
-    mailbox.execute(
-        () -> {
-          queuedBytes.addAndGet(-size);
-          deliverNow(subscription, message);
-          notifyWritable();
-        });
+    mailbox.execute(() -> {
+      queuedBytes.addAndGet(-size);
+      deliverNow(subscription, message);
+      notifyWritable();
+    });
     return true;
   }
 
@@ -341,17 +340,16 @@ final class Connection implements Receiver, Backlogs.Reader {
 
   @Override
   public void evict(long limit) {
-    execute(
-        () -> {
-          if (channel.isActive()) {
-            reportSlow(
-                "the backlogs of all clients exceed the "
-                    + limit
-                    + " bytes that this node's memory allows, and this is the largest");
-            // Past the TLS handler, which would keep the backlog while it tries to send it.
-            channel.pipeline().firstContext().close();
-          }
-        });
+    execute(() -> {
+      if (channel.isActive()) {
+        reportSlow(
+            "the backlogs of all clients exceed the "
+                + limit
+                + " bytes that this node's memory allows, and this is the largest");
+        // Past the TLS handler, which would keep the backlog while it tries to send it.
+        channel.pipeline().firstContext().close();
+      }
+    });
   }
 
   private void dropSlowClient() {

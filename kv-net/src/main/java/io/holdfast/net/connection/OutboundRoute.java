@@ -174,16 +174,14 @@ final class OutboundRoute {
     sentNanos = System.nanoTime();
     var unused =
         CompletableFuture.completedFuture(batch)
-            .thenCompose(
-                operations -> {
-                  operations.forEach(each -> each.content().accept(out));
-                  return link.send(peer, out.toArray());
-                })
+            .thenCompose(operations -> {
+              operations.forEach(each -> each.content().accept(out));
+              return link.send(peer, out.toArray());
+            })
             .thenApply(RouteCodec::reader)
             .thenApply(in -> Set.<Long>copyOf(in.list(in::fixed64)))
-            .whenComplete(
-                (slow, failure) ->
-                    schedule(() -> completed(opening, slow).forEach(Runnable::run), 0));
+            .whenComplete((slow, failure) ->
+                schedule(() -> completed(opening, slow).forEach(Runnable::run), 0));
   }
 
   private synchronized @Nullable List<Queued> take(boolean evenIfEmpty) {

@@ -96,11 +96,8 @@ public final class Router {
    */
   public Interest replicatedInterest(String subject, BooleanSupplier servesQueues) {
     List<Subscription> matches = matches(subject, null);
-    matches.removeIf(
-        match ->
-            match.queue() == null
-                ? match.connection().route() != null
-                : !servesQueues.getAsBoolean());
+    matches.removeIf(match ->
+        match.queue() == null ? match.connection().route() != null : !servesQueues.getAsBoolean());
     return Interest.among(matches);
   }
 
@@ -141,10 +138,9 @@ public final class Router {
    */
   void reply(Message reply, Connection requester, boolean extension) {
     List<Subscription> matches = matches(reply.subject(), null);
-    matches.removeIf(
-        match ->
-            match.connection() != requester
-                && (match.isRestricted() || (extension && match.connection().route() != null)));
+    matches.removeIf(match ->
+        match.connection() != requester
+            && (match.isRestricted() || (extension && match.connection().route() != null)));
     Interest.among(matches).deliver(reply);
   }
 

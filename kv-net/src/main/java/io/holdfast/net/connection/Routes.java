@@ -75,17 +75,16 @@ public final class Routes {
    */
   public void start(BooleanSupplier upgraded) {
     router.routes(this);
-    link.serve(
-        request ->
-            CompletableFuture.completedFuture(request)
-                .thenComposeAsync(
-                    this::receive,
-                    task -> {
-                      if (stopped) {
-                        throw new UnavailableException("the server is stopping");
-                      }
-                      loop.execute(task);
-                    }));
+    link.serve(request ->
+        CompletableFuture.completedFuture(request)
+            .thenComposeAsync(
+                this::receive,
+                task -> {
+                  if (stopped) {
+                    throw new UnavailableException("the server is stopping");
+                  }
+                  loop.execute(task);
+                }));
     var unused =
         loop.scheduleWithFixedDelay(
             () -> {
@@ -101,15 +100,14 @@ public final class Routes {
   private void maintain() {
     List<String> peers = link.peers();
     peers.forEach(this::route);
-    routes.forEach(
-        (peer, route) -> {
-          route.in().closeIfSilent();
-          route.out().flush();
-          if (!peers.contains(peer) && !route.out().isOpen()) {
-            route.in().close();
-            routes.remove(peer);
-          }
-        });
+    routes.forEach((peer, route) -> {
+      route.in().closeIfSilent();
+      route.out().flush();
+      if (!peers.contains(peer) && !route.out().isOpen()) {
+        route.in().close();
+        routes.remove(peer);
+      }
+    });
   }
 
   private Route route(String peer) {
@@ -149,16 +147,15 @@ public final class Routes {
     local.remove(subscription.id());
     routes
         .values()
-        .forEach(
-            route ->
-                route
-                    .out()
-                    .add(
-                        isUrgent(subscription),
-                        out -> {
-                          out.u8(RouteCodec.UNSUBSCRIBE);
-                          out.fixed64(subscription.id());
-                        }));
+        .forEach(route ->
+            route
+                .out()
+                .add(
+                    isUrgent(subscription),
+                    out -> {
+                      out.u8(RouteCodec.UNSUBSCRIBE);
+                      out.fixed64(subscription.id());
+                    }));
   }
 
   /**

@@ -53,10 +53,9 @@ public final class AdminService implements RequestService {
   @Override
   public void handle(Request request, Reply reply) {
     answer(request)
-        .whenComplete(
-            (body, failure) ->
-                reply.send(
-                    failure == null ? body : ErrorMapper.of(Waiting.causeOf(failure)).toReply()));
+        .whenComplete((body, failure) ->
+            reply.send(
+                failure == null ? body : ErrorMapper.of(Waiting.causeOf(failure)).toReply()));
   }
 
   private CompletionStage<Bytes> answer(Request request) {
@@ -99,10 +98,9 @@ public final class AdminService implements RequestService {
     boolean granted =
         request.permissions().isAll()
             || request.permissions().publish().allow().stream()
-                .anyMatch(
-                    allowed ->
-                        allowed.startsWith(AdminProtocol.PREFIX)
-                            && Subjects.matches(allowed, request.subject()));
+                .anyMatch(allowed ->
+                    allowed.startsWith(AdminProtocol.PREFIX)
+                        && Subjects.matches(allowed, request.subject()));
     if (!granted) {
       String message =
           ("request to '%s' is not permitted: a restricted user needs this subject or '%s>' "

@@ -18,26 +18,25 @@ public final class ClusterReply {
   private ClusterReply() {}
 
   static Bytes of(ClusterStatus status) {
-    return JsonBody.of(
-        body ->
-            body.text("cluster", status.cluster())
-                .number("version", status.version())
-                .number("term", status.term())
-                .objects(
-                    "nodes",
-                    status.nodes(),
-                    (node, each) ->
-                        node.text("name", each.name())
-                            .number("number", each.number())
-                            .number("incarnation", each.incarnation())
-                            .text("address", each.address())
-                            .text("role", each.role().name().toLowerCase(Locale.ROOT))
-                            .flag("answers", each.answers())
-                            .number("applied", each.applied())
-                            .text("release", each.release())
-                            .text("clients", each.clients())
-                            .optionalFlag("unready", !each.ready())
-                            .optionalFlag("slow_disk", each.slowDisk())));
+    return JsonBody.of(body ->
+        body.text("cluster", status.cluster())
+            .number("version", status.version())
+            .number("term", status.term())
+            .objects(
+                "nodes",
+                status.nodes(),
+                (node, each) ->
+                    node.text("name", each.name())
+                        .number("number", each.number())
+                        .number("incarnation", each.incarnation())
+                        .text("address", each.address())
+                        .text("role", each.role().name().toLowerCase(Locale.ROOT))
+                        .flag("answers", each.answers())
+                        .number("applied", each.applied())
+                        .text("release", each.release())
+                        .text("clients", each.clients())
+                        .optionalFlag("unready", !each.ready())
+                        .optionalFlag("slow_disk", each.slowDisk())));
   }
 
   /** Decodes a successful status reply. */
@@ -76,22 +75,20 @@ public final class ClusterReply {
 
   /** Encodes the nodes' credentials. */
   public static Bytes ofCredentials(List<NodeCredentials> nodes) {
-    return JsonBody.of(
-        body ->
-            body.objects(
-                "credentials",
-                nodes,
-                (out, node) ->
-                    out.text("node", node.node())
-                        .optionalNumber("certificate_end", seconds(node.certificateEnd()), 0)
-                        .optionalNumber("ca_end", seconds(node.authorityEnd()), 0)
-                        .text("users", node.users())
-                        .objects(
-                            "previous_passwords",
-                            node.previousPasswords().entrySet(),
-                            (row, each) ->
-                                row.text("user", each.getKey())
-                                    .number("clients", each.getValue()))));
+    return JsonBody.of(body ->
+        body.objects(
+            "credentials",
+            nodes,
+            (out, node) ->
+                out.text("node", node.node())
+                    .optionalNumber("certificate_end", seconds(node.certificateEnd()), 0)
+                    .optionalNumber("ca_end", seconds(node.authorityEnd()), 0)
+                    .text("users", node.users())
+                    .objects(
+                        "previous_passwords",
+                        node.previousPasswords().entrySet(),
+                        (row, each) ->
+                            row.text("user", each.getKey()).number("clients", each.getValue()))));
   }
 
   /** Decodes the nodes' credentials. An earlier release replies without them. */
@@ -100,17 +97,16 @@ public final class ClusterReply {
       return List.of();
     }
     return fields.objects("credentials").stream()
-        .map(
-            node ->
-                new NodeCredentials(
-                    node.text("node"),
-                    instant(node, "certificate_end"),
-                    instant(node, "ca_end"),
-                    node.text("users"),
-                    node.objects("previous_passwords").stream()
-                        .collect(
-                            Collectors.toMap(
-                                row -> row.text("user"), row -> row.number("clients"), Long::sum))))
+        .map(node ->
+            new NodeCredentials(
+                node.text("node"),
+                instant(node, "certificate_end"),
+                instant(node, "ca_end"),
+                node.text("users"),
+                node.objects("previous_passwords").stream()
+                    .collect(
+                        Collectors.toMap(
+                            row -> row.text("user"), row -> row.number("clients"), Long::sum))))
         .toList();
   }
 

@@ -97,9 +97,8 @@ public final class ClusterService implements RequestService {
       return;
     }
     answer(verb.get(), request)
-        .whenComplete(
-            (body, failure) ->
-                reply.send(failure == null ? body : ExtensionService.refusal(request, failure)));
+        .whenComplete((body, failure) ->
+            reply.send(failure == null ? body : ExtensionService.refusal(request, failure)));
   }
 
   private boolean appliesToStandalone(ClusterVerb verb, Request request) {

@@ -16,16 +16,13 @@ import io.holdfast.net.json.JsonFields;
 public record GetRequest(String key, long revision, Consistency consistency) {
   /** Encodes this request as JSON. */
   public Bytes toBody() {
-    return JsonBody.of(
-        body -> {
-          body.number("v", Version.CURRENT)
-              .text("key", key)
-              .optionalNumber("revision", revision, 0);
-          if (consistency instanceof Consistency.AtLeast atLeast) {
-            body.number("at_least", atLeast.revision());
-          }
-          body.optionalFlag("local", consistency instanceof Consistency.Local);
-        });
+    return JsonBody.of(body -> {
+      body.number("v", Version.CURRENT).text("key", key).optionalNumber("revision", revision, 0);
+      if (consistency instanceof Consistency.AtLeast atLeast) {
+        body.number("at_least", atLeast.revision());
+      }
+      body.optionalFlag("local", consistency instanceof Consistency.Local);
+    });
   }
 
   /** Decodes a request whose version has already been checked. */

@@ -53,17 +53,16 @@ public record InfoReply(
 
   /** Also encodes the ID of the server's data directory, unless that is empty, and {@code seen}. */
   Bytes toReply(String directoryId, SeenCheck seen) {
-    return JsonBody.of(
-        body ->
-            seen.write(body)
-                .number("version", version)
-                .text("durability", durability.name().toLowerCase(Locale.ROOT))
-                .text("description", description)
-                .optionalFlag("unready", !ready)
-                .optionalText("leader", leader)
-                .optionalText("cluster", cluster)
-                .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
-                .optionalText("directory_id", directoryId));
+    return JsonBody.of(body ->
+        seen.write(body)
+            .number("version", version)
+            .text("durability", durability.name().toLowerCase(Locale.ROOT))
+            .text("description", description)
+            .optionalFlag("unready", !ready)
+            .optionalText("leader", leader)
+            .optionalText("cluster", cluster)
+            .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
+            .optionalText("directory_id", directoryId));
   }
 
   /** Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}. */

@@ -20,12 +20,11 @@ public final class KeepAliveJson {
 
   /** Encodes a request. */
   public static Bytes request(List<Renewal> renewals, boolean urgent, long timeoutMillis) {
-    return JsonBody.of(
-        body ->
-            body.number("v", Version.CURRENT)
-                .objects(LEASES, renewals, KeepAliveJson::write)
-                .optionalFlag("urgent", urgent)
-                .number("timeout_ms", timeoutMillis));
+    return JsonBody.of(body ->
+        body.number("v", Version.CURRENT)
+            .objects(LEASES, renewals, KeepAliveJson::write)
+            .optionalFlag("urgent", urgent)
+            .number("timeout_ms", timeoutMillis));
   }
 
   private static void write(JsonBody body, Renewal renewal) {
@@ -47,12 +46,11 @@ public final class KeepAliveJson {
       }
     }
     return request.objects(LEASES).stream()
-        .map(
-            each ->
-                new Renewal(
-                    LeaseRef.parse(each.text("lease")),
-                    TtlMillis.toTtl(Math.max(0, each.number("ttl_ms"))),
-                    each.number("lease_ns", 0)))
+        .map(each ->
+            new Renewal(
+                LeaseRef.parse(each.text("lease")),
+                TtlMillis.toTtl(Math.max(0, each.number("ttl_ms"))),
+                each.number("lease_ns", 0)))
         .toList();
   }
 
@@ -63,15 +61,14 @@ public final class KeepAliveJson {
 
   /** Encodes a reply. */
   static Bytes reply(Outcome.KeptAlive kept, boolean standalone) {
-    return JsonBody.of(
-        body -> {
-          body.number("incarnation", kept.incarnation())
-              .number("revision", kept.revision())
-              .number("lease_ns", kept.result().leaseNanos())
-              .optionalFlag("standalone", standalone);
-          writeIndexes(body, "refused", kept.result().refused());
-          writeIndexes(body, "behind", kept.result().behind());
-        });
+    return JsonBody.of(body -> {
+      body.number("incarnation", kept.incarnation())
+          .number("revision", kept.revision())
+          .number("lease_ns", kept.result().leaseNanos())
+          .optionalFlag("standalone", standalone);
+      writeIndexes(body, "refused", kept.result().refused());
+      writeIndexes(body, "behind", kept.result().behind());
+    });
   }
 
   private static void writeIndexes(JsonBody body, String name, List<Integer> indexes) {

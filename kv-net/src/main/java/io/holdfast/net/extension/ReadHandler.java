@@ -110,12 +110,9 @@ final class ReadHandler {
   CompletionStage<Bytes> digest(String bucket, List<String> filters, Reply reply) {
     return live(bucket, filters, reply)
         .thenApplyAsync(ListingDigest::of, readers)
-        .thenApply(
-            digest ->
-                JsonBody.of(
-                    body ->
-                        body.number("revision", digest.revision())
-                            .number("digest", digest.hash())));
+        .thenApply(digest ->
+            JsonBody.of(body ->
+                body.number("revision", digest.revision()).number("digest", digest.hash())));
   }
 
   private CompletionStage<Listing<Entry>> live(String bucket, List<String> filters, Reply reply) {

@@ -32,15 +32,14 @@ public record SeenCheck(boolean confirmed, String behind) {
     }
     return store
         .readBarrier()
-        .handle(
-            (passed, failure) ->
-                failure != null
-                    ? UNCONFIRMED
-                    : missing.stream()
-                        .filter(each -> !each.isReachedBy(store.view()))
-                        .findFirst()
-                        .map(each -> new SeenCheck(true, each.bucket()))
-                        .orElse(REACHED));
+        .handle((passed, failure) ->
+            failure != null
+                ? UNCONFIRMED
+                : missing.stream()
+                    .filter(each -> !each.isReachedBy(store.view()))
+                    .findFirst()
+                    .map(each -> new SeenCheck(true, each.bucket()))
+                    .orElse(REACHED));
   }
 
   /** The answer would reveal the revision of any other bucket. */

@@ -39,10 +39,9 @@ public record SeenRevision(String bucket, long incarnation, long revision) {
       throw request.wrong(FIELD, "an array of at most " + MAX_PER_REQUEST + " buckets");
     }
     return seen.stream()
-        .map(
-            each ->
-                new SeenRevision(
-                    each.text("bucket"), each.number("incarnation"), each.number("revision")))
+        .map(each ->
+            new SeenRevision(
+                each.text("bucket"), each.number("incarnation"), each.number("revision")))
         .toList();
   }
 

@@ -31,14 +31,13 @@ public record StatusReply(
 
   /** Also reports the number of deleted keys, unless it is -1. */
   Bytes toReply(long deletedKeys) {
-    return JsonBody.of(
-        body ->
-            body.number("incarnation", incarnation)
-                .number("last_revision", lastRevision)
-                .number("trace_floor", traceFloor)
-                .number("lease_now_ms", leaseNowMillis)
-                .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
-                .optionalNumber("deleted_keys", deletedKeys, -1));
+    return JsonBody.of(body ->
+        body.number("incarnation", incarnation)
+            .number("last_revision", lastRevision)
+            .number("trace_floor", traceFloor)
+            .number("lease_now_ms", leaseNowMillis)
+            .optionalNumber("lock_delay_ms", lockDelayMillis, 0)
+            .optionalNumber("deleted_keys", deletedKeys, -1));
   }
 
   /** Decodes a successful reply. */

@@ -21,13 +21,12 @@ public sealed interface TxnReply {
       implements TxnReply {
     @Override
     public Bytes toReply() {
-      return JsonBody.of(
-          body ->
-              body.flag("committed", true)
-                  .number("incarnation", incarnation)
-                  .number("first_revision", firstRevision)
-                  .number("operations", operations)
-                  .optionalFlag("duplicate", duplicate));
+      return JsonBody.of(body ->
+          body.flag("committed", true)
+              .number("incarnation", incarnation)
+              .number("first_revision", firstRevision)
+              .number("operations", operations)
+              .optionalFlag("duplicate", duplicate));
     }
   }
 
@@ -40,11 +39,8 @@ public sealed interface TxnReply {
   record Refused(int condition, long actual) implements TxnReply {
     @Override
     public Bytes toReply() {
-      return JsonBody.of(
-          body ->
-              body.flag("committed", false)
-                  .number("condition", condition)
-                  .number("actual", actual));
+      return JsonBody.of(body ->
+          body.flag("committed", false).number("condition", condition).number("actual", actual));
     }
   }
 

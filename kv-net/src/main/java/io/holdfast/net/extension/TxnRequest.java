@@ -19,18 +19,17 @@ import java.util.List;
 public record TxnRequest(Transaction transaction, MessageId id, long timeoutMillis) {
   /** Encodes this request as JSON. */
   public Bytes toBody() {
-    return JsonBody.of(
-        body -> {
-          body.number("v", Version.CURRENT);
-          if (!transaction.conditions().isEmpty()) {
-            body.objects("conditions", transaction.conditions(), ConditionJson::write);
-          }
-          body.objects("operations", transaction.operations(), OperationJson::write);
-          if (id instanceof MessageId.Request request) {
-            body.text("request", RequestNumber.format(request));
-          }
-          body.optionalNumber("timeout_ms", timeoutMillis, 0);
-        });
+    return JsonBody.of(body -> {
+      body.number("v", Version.CURRENT);
+      if (!transaction.conditions().isEmpty()) {
+        body.objects("conditions", transaction.conditions(), ConditionJson::write);
+      }
+      body.objects("operations", transaction.operations(), OperationJson::write);
+      if (id instanceof MessageId.Request request) {
+        body.text("request", RequestNumber.format(request));
+      }
+      body.optionalNumber("timeout_ms", timeoutMillis, 0);
+    });
   }
 
   /** Decodes a request whose version has already been checked. */

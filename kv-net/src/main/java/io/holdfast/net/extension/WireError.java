@@ -33,30 +33,28 @@ public record WireError(int code, int errCode, String description, long limit, l
 
   /** Encodes a JSON reply that contains only this error. */
   public Bytes toReply() {
-    return JsonBody.of(
-        body ->
-            body.object(
-                "error",
-                error ->
-                    error
-                        .number("code", code)
-                        .number("err_code", errCode)
-                        .text("description", description)
-                        .optionalNumber("limit", limit, -1)
-                        .optionalNumber("found", found, -1)));
+    return JsonBody.of(body ->
+        body.object(
+            "error",
+            error ->
+                error
+                    .number("code", code)
+                    .number("err_code", errCode)
+                    .text("description", description)
+                    .optionalNumber("limit", limit, -1)
+                    .optionalNumber("found", found, -1)));
   }
 
   /** Returns the error in a reply, or empty if the request succeeded. */
   public static Optional<WireError> in(JsonFields reply) {
     return reply
         .optionalObject("error")
-        .map(
-            error ->
-                new WireError(
-                    (int) error.number("code", 500),
-                    (int) error.number("err_code", 0),
-                    error.optionalText("description").orElse(""),
-                    error.number("limit", -1),
-                    error.number("found", -1)));
+        .map(error ->
+            new WireError(
+                (int) error.number("code", 500),
+                (int) error.number("err_code", 0),
+                error.optionalText("description").orElse(""),
+                error.number("limit", -1),
+                error.number("found", -1)));
   }
 }

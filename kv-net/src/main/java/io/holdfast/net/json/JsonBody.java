@@ -85,38 +85,35 @@ public final class JsonBody {
 
   /** Writes an array of strings. */
   public JsonBody texts(String name, List<String> values) {
-    return write(
-        () -> {
-          out.writeArrayFieldStart(name);
-          for (String value : values) {
-            out.writeString(value);
-          }
-          out.writeEndArray();
-        });
+    return write(() -> {
+      out.writeArrayFieldStart(name);
+      for (String value : values) {
+        out.writeString(value);
+      }
+      out.writeEndArray();
+    });
   }
 
   /** Writes a nested object. */
   public JsonBody object(String name, Consumer<JsonBody> content) {
-    return write(
-        () -> {
-          out.writeObjectFieldStart(name);
-          content.accept(this);
-          out.writeEndObject();
-        });
+    return write(() -> {
+      out.writeObjectFieldStart(name);
+      content.accept(this);
+      out.writeEndObject();
+    });
   }
 
   /** Writes an array with one object per item. */
   public <T> JsonBody objects(String name, Iterable<T> items, BiConsumer<JsonBody, T> content) {
-    return write(
-        () -> {
-          out.writeArrayFieldStart(name);
-          for (T item : items) {
-            out.writeStartObject();
-            content.accept(this, item);
-            out.writeEndObject();
-          }
-          out.writeEndArray();
-        });
+    return write(() -> {
+      out.writeArrayFieldStart(name);
+      for (T item : items) {
+        out.writeStartObject();
+        content.accept(this, item);
+        out.writeEndObject();
+      }
+      out.writeEndArray();
+    });
   }
 
   private JsonBody write(Step step) {

@@ -188,12 +188,11 @@ public final class JsonFields {
 
   private <T> Map<String, T> fieldsOfType(Class<T> type) {
     var selected = new LinkedHashMap<String, T>();
-    fields.forEach(
-        (name, value) -> {
-          if (type.isInstance(value)) {
-            selected.put(String.valueOf(name), type.cast(value));
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (type.isInstance(value)) {
+        selected.put(String.valueOf(name), type.cast(value));
+      }
+    });
     return selected;
   }
 

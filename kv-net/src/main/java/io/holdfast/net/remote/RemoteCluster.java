@@ -285,11 +285,10 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
   }
 
   private static Bytes body(Consumer<JsonBody> content) {
-    return JsonBody.of(
-        fields -> {
-          fields.number("v", Version.CURRENT);
-          content.accept(fields);
-        });
+    return JsonBody.of(fields -> {
+      fields.number("v", Version.CURRENT);
+      content.accept(fields);
+    });
   }
 
   private CompletableFuture<JsonFields> make(Call call) {
@@ -311,10 +310,9 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     }
     reply
         .error()
-        .ifPresent(
-            error -> {
-              throw failure(error);
-            });
+        .ifPresent(error -> {
+          throw failure(error);
+        });
     return reply.result();
   }
 

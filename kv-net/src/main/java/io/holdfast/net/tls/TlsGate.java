@@ -194,15 +194,14 @@ public final class TlsGate extends ByteToMessageDecoder {
       computed = true;
       cancelDeadline();
       backlog.counting = true;
-      connection.compute(
-          () -> {
-            try {
-              step.run();
-              loop.execute(this::awaitClient);
-            } catch (RejectedExecutionException stopped) {
-              // The server has closed the connection.
-            }
-          });
+      connection.compute(() -> {
+        try {
+          step.run();
+          loop.execute(this::awaitClient);
+        } catch (RejectedExecutionException stopped) {
+          // The server has closed the connection.
+        }
+      });
     }
 
     private void awaitClient() {

@@ -248,17 +248,16 @@ class DirectBatchTest {
   void shouldReadTwoKeysAtTheSameRevision() throws Exception {
     var done = new AtomicBoolean();
     var writer =
-        new Thread(
-            () -> {
-              try {
-                for (int i = 0; !done.get(); i++) {
-                  bucket.put("pair.a", Bytes.utf8(Integer.toString(i)));
-                  bucket.put("pair.b", Bytes.utf8(Integer.toString(i)));
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int i = 0; !done.get(); i++) {
+              bucket.put("pair.a", Bytes.utf8(Integer.toString(i)));
+              bucket.put("pair.b", Bytes.utf8(Integer.toString(i)));
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     put("pair.a", "pair.b");
     writer.start();
     try {

@@ -249,13 +249,12 @@ class LoginTest {
   @Tag("G39")
   @Tag("soak")
   void shouldNotDelayValidLoginsDuringFailedLogins() throws Throwable {
-    whileGuessing(
-        () -> {
-          long began = System.nanoTime();
-          assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong());
-          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-          assertTrue(millis < 1000, "a login took " + millis + " ms");
-        });
+    whileGuessing(() -> {
+      long began = System.nanoTime();
+      assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong());
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+      assertTrue(millis < 1000, "a login took " + millis + " ms");
+    });
   }
 
   private void whileGuessing(Executable login) throws Throwable {

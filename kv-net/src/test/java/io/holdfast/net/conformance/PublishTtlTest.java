@@ -279,7 +279,8 @@ class PublishTtlTest {
             "$JS.API.CONSUMER.CREATE.KV_B.w.$KV.B.>",
             """
             {'stream_name':'KV_B','config':{'name':'w','deliver_subject':'_D.w','ack_policy':'none',
-             'deliver_policy':'last_per_subject','filter_subject':'$KV.B.>'}}""")
+             'deliver_policy':'last_per_subject','filter_subject':'$KV.B.>'}}\
+            """)
         .success();
   }
 }

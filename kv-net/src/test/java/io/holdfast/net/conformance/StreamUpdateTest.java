@@ -49,7 +49,8 @@ class StreamUpdateTest {
                 'description':'d','max_msgs_per_subject':5,'max_age':600000000000,
                 'max_bytes':100000,'max_msg_size':1000,'metadata':{'x':'y'},'compression':'s2',
                 'allow_msg_ttl':true,'subject_delete_marker_ttl':5000000000,
-                'duplicate_window':1000000000,'allow_direct':false,'discard':'old'""")
+                'duplicate_window':1000000000,'allow_direct':false,'discard':'old'\
+                """)
             .success();
 
     assertEquals("stream_update_response", updated.type());

@@ -175,16 +175,13 @@ class ExtensionPermissionTest {
     var probes = new ArrayList<Probe>();
     probes.add(transaction(Need.WRITE_OPEN, List.of(new Condition.KeyLive("open.o")), open));
     secretOperations()
-        .forEach(
-            operation ->
-                probes.add(
-                    transaction(
-                        operation instanceof Operation.HandOver
-                            ? Need.MOVE_SECRET
-                            : Need.WRITE_SECRET,
-                        List.of(),
-                        open,
-                        operation)));
+        .forEach(operation ->
+            probes.add(
+                transaction(
+                    operation instanceof Operation.HandOver ? Need.MOVE_SECRET : Need.WRITE_SECRET,
+                    List.of(),
+                    open,
+                    operation)));
     secretConditions()
         .forEach(test -> probes.add(transaction(Need.TEST_SECRET, List.of(test), open)));
     probes.add(transaction(Need.WRITE_OPEN, bucketConditions(), open));

@@ -45,12 +45,11 @@ public final class FrameGenerator {
 
   private static String text(Map<String, Object> fields) {
     var text = new StringBuilder();
-    fields.forEach(
-        (name, value) ->
-            text.append(text.isEmpty() ? "{\"" : ",\"")
-                .append(name)
-                .append("\":")
-                .append(value instanceof String ? "\"" + value + "\"" : value));
+    fields.forEach((name, value) ->
+        text.append(text.isEmpty() ? "{\"" : ",\"")
+            .append(name)
+            .append("\":")
+            .append(value instanceof String ? "\"" + value + "\"" : value));
     return text.append('}').toString();
   }
 

@@ -251,18 +251,17 @@ class JnatsKeyValueTest {
       KeyValue kv = handles.get(i % handles.size());
       int value = i;
       all.add(
-          threads.submit(
-              () -> {
-                start.await();
-                try {
-                  kv.create("k", bytes("v" + value));
-                  winners.incrementAndGet();
-                } catch (JetStreamApiException e) {
-                  assertEquals(10071, e.getApiErrorCode());
-                  losers.incrementAndGet();
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            start.await();
+            try {
+              kv.create("k", bytes("v" + value));
+              winners.incrementAndGet();
+            } catch (JetStreamApiException e) {
+              assertEquals(10071, e.getApiErrorCode());
+              losers.incrementAndGet();
+            }
+            return null;
+          }));
     }
     start.countDown();
     for (Future<?> one : all) {

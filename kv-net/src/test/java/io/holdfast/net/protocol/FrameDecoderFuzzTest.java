@@ -92,11 +92,8 @@ class FrameDecoderFuzzTest {
   /** A line that is too long and has no valid verb may get either error. */
   private static List<ClientFrame> untold(List<ClientFrame> frames) {
     return frames.stream()
-        .map(
-            frame ->
-                frame instanceof ClientFrame.Violation
-                    ? new ClientFrame.Violation("any", "")
-                    : frame)
+        .map(frame ->
+            frame instanceof ClientFrame.Violation ? new ClientFrame.Violation("any", "") : frame)
         .toList();
   }
 

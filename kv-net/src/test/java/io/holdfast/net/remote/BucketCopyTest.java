@@ -150,12 +150,11 @@ class BucketCopyTest {
                   source,
                   "C",
                   done ->
-                      assertDoesNotThrow(
-                          () ->
-                              Eventually.until(
-                                  Duration.ofSeconds(20),
-                                  "the expiry",
-                                  () -> source.status().lastRevision() > written)));
+                      assertDoesNotThrow(() ->
+                          Eventually.until(
+                              Duration.ofSeconds(20),
+                              "the expiry",
+                              () -> source.status().lastRevision() > written)));
 
       assertEquals(List.of(), result.gaps());
     }

@@ -66,11 +66,10 @@ class MovedConsumerTest {
   @Test
   void shouldKeepTheConsumerIfTheFirstKeyFollowsTheCount() throws Exception {
     Bucket bucket =
-        open(
-            info -> {
-              stored.putAsync("other.a", Bytes.utf8("value")).toCompletableFuture().join();
-              return info;
-            });
+        open(info -> {
+          stored.putAsync("other.a", Bytes.utf8("value")).toCompletableFuture().join();
+          return info;
+        });
 
     var events = new RecordedWatch();
     var watch =

@@ -83,11 +83,10 @@ class NatsServerDigestTest {
     assertNoticed(() -> bucket.delete("b.1"));
     assertNoticed(() -> bucket.put("b.1", "instead of the marker"));
     assertNoticed(() -> removeWithoutMarker("a.2"));
-    assertNoticed(
-        () -> {
-          removeWithoutMarker("a.3");
-          bucket.put("a.new", "the same number of keys");
-        });
+    assertNoticed(() -> {
+      removeWithoutMarker("a.3");
+      bucket.put("a.new", "the same number of keys");
+    });
   }
 
   @ParameterizedTest
@@ -95,11 +94,10 @@ class NatsServerDigestTest {
   void shouldNoticeARecreatedBucketWithTheSameRevisions(int history) throws Exception {
     create(history);
 
-    assertNoticed(
-        () -> {
-          store.deleteBucket("B");
-          create(history);
-        });
+    assertNoticed(() -> {
+      store.deleteBucket("B");
+      create(history);
+    });
   }
 
   @ParameterizedTest

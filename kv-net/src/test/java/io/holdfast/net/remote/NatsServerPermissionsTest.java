@@ -138,12 +138,12 @@ authorization { users = [{user: app, password: p, permissions: {publish: ["$JS.>
         Files.writeString(
             folder.resolve("nats.conf"),
             """
-       jetstream { store_dir: "%s" }
-       authorization { users = [
-         {user: admin, password: p}
-         {user: app, password: p, permissions: {publish: {deny: "$JS.API.STREAM.INFO.>"}}}
-       ] }
-       """
+            jetstream { store_dir: "%s" }
+            authorization { users = [
+              {user: admin, password: p}
+              {user: app, password: p, permissions: {publish: {deny: "$JS.API.STREAM.INFO.>"}}}
+            ] }
+            """
                 .formatted(folder.resolve("data")));
     try (var server = NatsServerProcess.startByFileOrSkip(file);
         var admin =

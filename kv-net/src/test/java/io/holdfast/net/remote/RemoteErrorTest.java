@@ -27,7 +27,8 @@ class RemoteErrorTest {
   private static final String SUCCESS =
 """
 {"v":1,"version":1,"committed":true,"incarnation":1,"first_revision":7,"operations":1,
-"revision":7,"last_revision":7,"trace_floor":0,"entries":[]}""";
+"revision":7,"last_revision":7,"trace_floor":0,"entries":[]}\
+""";
   private static final String TOO_LARGE =
       "{\"error\":{\"code\":400,\"err_code\":%d,\"description\":\"too large\"}}"
           .formatted(ErrorCode.REPLY_TOO_LARGE.number());
@@ -86,43 +87,39 @@ class RemoteErrorTest {
 
   @Test
   void shouldEndEveryRead() throws InterruptedException {
-    failEachStep(
-        client -> {
-          client.call(() -> client.bucket.getAsync("key"));
-          client.call(() -> client.bucket.keysAsync());
-          client.pass(0);
-        });
+    failEachStep(client -> {
+      client.call(() -> client.bucket.getAsync("key"));
+      client.call(() -> client.bucket.keysAsync());
+      client.pass(0);
+    });
   }
 
   @Test
   void shouldEndAListingThatNeedsAConsumer() throws InterruptedException {
-    failEachStep(
-        client -> {
-          client.link.answerAll(TOO_LARGE);
-          client.call(() -> client.bucket.keysAsync());
-          client.link.answerAll(SUCCESS);
-          client.pass(6);
-        });
+    failEachStep(client -> {
+      client.link.answerAll(TOO_LARGE);
+      client.call(() -> client.bucket.keysAsync());
+      client.link.answerAll(SUCCESS);
+      client.pass(6);
+    });
   }
 
   @Test
   void shouldFailAWriteOnlyAsIndeterminateOnceItWasSent() throws InterruptedException {
-    failEachStep(
-        client -> {
-          int before = client.link.sent.size();
-          client.call(client::put);
-          client.pass(25);
-          if (client.link.sent.size() > before) {
-            for (var put : client.calls) {
-              assertTrue(
-                  put.handle(
-                          (revision, failure) ->
-                              failure == null || failure instanceof IndeterminateException)
-                      .getNow(false),
-                  put::toString);
-            }
-          }
-        });
+    failEachStep(client -> {
+      int before = client.link.sent.size();
+      client.call(client::put);
+      client.pass(25);
+      if (client.link.sent.size() > before) {
+        for (var put : client.calls) {
+          assertTrue(
+              put.handle((revision, failure) ->
+                      failure == null || failure instanceof IndeterminateException)
+                  .getNow(false),
+              put::toString);
+        }
+      }
+    });
   }
 
   @Test
@@ -155,14 +152,13 @@ class RemoteErrorTest {
 
   @Test
   void shouldCloseTheBreakerAgain() throws InterruptedException {
-    failEachStep(
-        client -> {
-          for (boolean connected : List.of(false, true)) {
-            client.link.connected = connected;
-            client.call(() -> client.bucket.getAsync("key"));
-            client.call(() -> client.bucket.getAsync("key"));
-            client.pass(8);
-          }
-        });
+    failEachStep(client -> {
+      for (boolean connected : List.of(false, true)) {
+        client.link.connected = connected;
+        client.call(() -> client.bucket.getAsync("key"));
+        client.call(() -> client.bucket.getAsync("key"));
+        client.pass(8);
+      }
+    });
   }
 }

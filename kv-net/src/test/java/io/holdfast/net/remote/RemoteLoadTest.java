@@ -111,12 +111,11 @@ class RemoteLoadTest {
     local.put("large", Bytes.wrap(new byte[512 << 10]));
 
     var reads =
-        Stream.generate(
-                () ->
-                    remote
-                        .getAsync("large")
-                        .thenApply(entry -> entry.orElseThrow().value().length())
-                        .toCompletableFuture())
+        Stream.generate(() ->
+                remote
+                    .getAsync("large")
+                    .thenApply(entry -> entry.orElseThrow().value().length())
+                    .toCompletableFuture())
             .limit(150)
             .toList();
 
@@ -191,11 +190,10 @@ class RemoteLoadTest {
                   message.subject(),
                   Bytes.utf8(message.payload().utf8().replaceAll("ranges|digest", "unknown")));
       return super.request(sent)
-          .thenApply(
-              reply -> {
-                replyBytes.addAndGet(reply.payload().length());
-                return reply;
-              });
+          .thenApply(reply -> {
+            replyBytes.addAndGet(reply.payload().length());
+            return reply;
+          });
     }
   }
 }

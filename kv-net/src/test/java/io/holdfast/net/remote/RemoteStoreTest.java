@@ -175,15 +175,14 @@ class RemoteStoreTest {
     written.put("k", "first");
     var done = new AtomicBoolean();
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!done.get()) {
-                written
-                    .putAsync("k", Bytes.utf8("next"), WriteOptions.DEFAULT)
-                    .toCompletableFuture()
-                    .join();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!done.get()) {
+            written
+                .putAsync("k", Bytes.utf8("next"), WriteOptions.DEFAULT)
+                .toCompletableFuture()
+                .join();
+          }
+        });
     try {
       for (int i = 0; i < 2000; i++) {
         assertEquals(1, read.history("k").items().size(), "entries kept at look " + i);

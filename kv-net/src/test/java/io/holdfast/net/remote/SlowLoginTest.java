@@ -57,9 +57,8 @@ class SlowLoginTest {
   void shouldRetryUntilALoginCompletes(boolean handshakeFirst) throws Exception {
     TlsOptions tls = TlsOptions.of(authority.certificateOf("server"), authority.keyOf("server"));
     try (var served =
-        ServerFixture.start(
-            server ->
-                server.tls(handshakeFirst ? tls.start(TlsOptions.Start.HANDSHAKE_FIRST) : tls))) {
+        ServerFixture.start(server ->
+            server.tls(handshakeFirst ? tls.start(TlsOptions.Start.HANDSHAKE_FIRST) : tls))) {
       closeLogins(3, SLOW, !handshakeFirst, served.port());
 
       try (var store = RemoteStore.connect(options(handshakeFirst, Duration.ofSeconds(30)))) {
@@ -96,25 +95,24 @@ class SlowLoginTest {
 
   /** Closes {@code count} connections after {@code delay}, and forwards the rest. */
   private void closeLogins(int count, Duration delay, boolean greet, int serverPort) {
-    inBackground(
-        () -> {
-          for (int i = 0; i < count; i++) {
-            try (Socket client = proxy.accept()) {
-              attempts.incrementAndGet();
-              if (greet) {
-                OutputStream out = client.getOutputStream();
-                out.write("INFO {\"tls_required\":true}\r\n".getBytes(StandardCharsets.US_ASCII));
-              }
-              Thread.sleep(delay.toMillis());
-            }
+    inBackground(() -> {
+      for (int i = 0; i < count; i++) {
+        try (Socket client = proxy.accept()) {
+          attempts.incrementAndGet();
+          if (greet) {
+            OutputStream out = client.getOutputStream();
+            out.write("INFO {\"tls_required\":true}\r\n".getBytes(StandardCharsets.US_ASCII));
           }
-          while (true) {
-            Socket client = proxy.accept();
-            var server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
-            inBackground(() -> copy(client, server));
-            inBackground(() -> copy(server, client));
-          }
-        });
+          Thread.sleep(delay.toMillis());
+        }
+      }
+      while (true) {
+        Socket client = proxy.accept();
+        var server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+        inBackground(() -> copy(client, server));
+        inBackground(() -> copy(server, client));
+      }
+    });
   }
 
   private static void copy(Socket from, Socket to) throws IOException {
@@ -129,14 +127,13 @@ class SlowLoginTest {
 
   private static void inBackground(Task task) {
     var thread =
-        new Thread(
-            () -> {
-              try {
-                task.run();
-              } catch (IOException | InterruptedException closed) {
-                // The test has ended.
-              }
-            });
+        new Thread(() -> {
+          try {
+            task.run();
+          } catch (IOException | InterruptedException closed) {
+            // The test has ended.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

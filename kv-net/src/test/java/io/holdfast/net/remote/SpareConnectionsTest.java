@@ -133,11 +133,9 @@ class SpareConnectionsTest {
   void shouldLogTheRefusedLoginOfASpare() throws Exception {
     NatsServer open = serve(same -> same);
     NatsServer secured =
-        serve(
-            settings ->
-                settings.access(
-                    AccessRules.ofUsers(
-                        List.of(User.withPassword("app", "s3cret", Permissions.ALL)))));
+        serve(settings ->
+            settings.access(
+                AccessRules.ofUsers(List.of(User.withPassword("app", "s3cret", Permissions.ALL)))));
     advertise(open, secured);
     try (var log = new LogText()) {
       KeyValueStore store = connect(open);

@@ -206,14 +206,13 @@ class ServerLimitsTest {
 
   private static Thread drain(ServerFixture served, Duration grace, Duration spread) {
     var thread =
-        new Thread(
-            () -> {
-              try {
-                served.server().drain(grace, spread);
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            served.server().drain(grace, spread);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return thread;

@@ -106,9 +106,8 @@ class KeyTypesTest {
     var client =
         new ClientTls(authority.certificate(), own.certificate(), own.key(), handshakeFirst);
     try (var served =
-        ServerFixture.start(
-            server ->
-                server.tls(handshakeFirst ? tls.start(TlsOptions.Start.HANDSHAKE_FIRST) : tls))) {
+        ServerFixture.start(server ->
+            server.tls(handshakeFirst ? tls.start(TlsOptions.Start.HANDSHAKE_FIRST) : tls))) {
       var options = RemoteOptions.to("tls://127.0.0.1:" + served.port()).tls(client).build();
 
       for (int i = 0; i < 20; i++) {
@@ -127,10 +126,9 @@ class KeyTypesTest {
     var context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
     try (var served =
-        ServerFixture.start(
-            server ->
-                server.tls(
-                    tls.start(TlsOptions.Start.HANDSHAKE_FIRST).timeout(Duration.ofSeconds(30))))) {
+        ServerFixture.start(server ->
+            server.tls(
+                tls.start(TlsOptions.Start.HANDSHAKE_FIRST).timeout(Duration.ofSeconds(30))))) {
       // Twice each, because the second connection may resume the session.
       for (String protocol : (protocols + " " + protocols).split(" ", -1)) {
         try (var socket =

@@ -181,11 +181,10 @@ public final class CredentialReports {
 
     @Override
     public void serve(Function<byte[], CompletionStage<byte[]>> handler) {
-      delegate.serve(
-          request ->
-              request.length > 0 && request[0] == KIND
-                  ? answer(request).thenApply(Bytes::toArray)
-                  : handler.apply(request));
+      delegate.serve(request ->
+          request.length > 0 && request[0] == KIND
+              ? answer(request).thenApply(Bytes::toArray)
+              : handler.apply(request));
     }
 
     @Override

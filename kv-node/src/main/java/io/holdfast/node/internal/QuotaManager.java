@@ -190,17 +190,16 @@ public final class QuotaManager implements QuotaControl {
   public CompletableFuture<QuotaStatus> setQuota(long bytes) {
     long before = status().quota();
     return withHeap(submit(new Command.SetQuota(bytes)))
-        .thenApply(
-            now -> {
-              log.info("Set the state quota to {} (was {})", text(bytes), text(before));
-              long heap = Runtime.getRuntime().maxMemory();
-              if (bytes > heap / 3) {
-                log.warn(
-                    "The quota exceeds a third of this node's heap of {} bytes; it may run out of memory",
-                    heap);
-              }
-              return now;
-            });
+        .thenApply(now -> {
+          log.info("Set the state quota to {} (was {})", text(bytes), text(before));
+          long heap = Runtime.getRuntime().maxMemory();
+          if (bytes > heap / 3) {
+            log.warn(
+                "The quota exceeds a third of this node's heap of {} bytes; it may run out of memory",
+                heap);
+          }
+          return now;
+        });
   }
 
   @Override

@@ -85,12 +85,11 @@ public final class RestartCheck {
         ? CompletableFuture.completedStage(List.of())
         : cluster
             .status()
-            .thenApply(
-                status ->
-                    status.nodes().stream()
-                        .filter(node -> !node.answers())
-                        .map(NodeStatus::name)
-                        .toList());
+            .thenApply(status ->
+                status.nodes().stream()
+                    .filter(node -> !node.answers())
+                    .map(NodeStatus::name)
+                    .toList());
   }
 
   /** A read can block for ever, so it has its own thread, and only one is active. */

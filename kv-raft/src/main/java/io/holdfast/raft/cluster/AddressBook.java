@@ -102,17 +102,16 @@ public final class AddressBook implements LinkSecurity.Names {
     roster
         .node(number)
         .or(() -> Optional.ofNullable(former.get(number)))
-        .ifPresent(
-            node -> {
-              places.add(node.unresolved());
-              InetSocketAddress told = configured.get(node.name());
-              if (told != null) {
-                var also = InetSocketAddress.createUnresolved(told.getHostString(), told.getPort());
-                if (!places.contains(also)) {
-                  places.add(also);
-                }
-              }
-            });
+        .ifPresent(node -> {
+          places.add(node.unresolved());
+          InetSocketAddress told = configured.get(node.name());
+          if (told != null) {
+            var also = InetSocketAddress.createUnresolved(told.getHostString(), told.getPort());
+            if (!places.contains(also)) {
+              places.add(also);
+            }
+          }
+        });
     ClusterNode own = reported.get(number);
     if (own != null && !places.contains(own.unresolved())) {
       places.add(own.unresolved());
@@ -158,11 +157,10 @@ public final class AddressBook implements LinkSecurity.Names {
         .flatMap(Collection::stream)
         .filter(node -> node.member().endpoint().getIp().equals(peer.getIp()))
         .findFirst()
-        .map(
-            node ->
-                node.member().incarnation() == peer.getPort()
-                    ? node.name()
-                    : node.name() + " (incarnation " + peer.getPort() + ")")
+        .map(node ->
+            node.member().incarnation() == peer.getPort()
+                ? node.name()
+                : node.name() + " (incarnation " + peer.getPort() + ")")
         .orElseGet(peer::toString);
   }
 }

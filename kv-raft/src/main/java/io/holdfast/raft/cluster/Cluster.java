@@ -160,10 +160,9 @@ public final class Cluster implements ClusterControl {
     String own = desk.health().release();
     return peerClient
         .health(others)
-        .thenApply(
-            all ->
-                all.size() == others.size()
-                    && all.values().stream().allMatch(each -> each.release().equals(own)));
+        .thenApply(all ->
+            all.size() == others.size()
+                && all.values().stream().allMatch(each -> each.release().equals(own)));
   }
 
   /** A healed node would dial itself for the voter that it replaces. */
@@ -181,13 +180,12 @@ public final class Cluster implements ClusterControl {
   private CompletableFuture<Long> heapOf(Member peer) {
     return peerClient
         .send(peer, new PeerQuestion.GetHeap())
-        .thenApply(
-            answer -> {
-              if (answer instanceof Answer.Heap heap) {
-                return heap.bytes();
-              }
-              throw new UnavailableException("node " + log.nameOf(peer) + " has not been upgraded");
-            });
+        .thenApply(answer -> {
+          if (answer instanceof Answer.Heap heap) {
+            return heap.bytes();
+          }
+          throw new UnavailableException("node " + log.nameOf(peer) + " has not been upgraded");
+        });
   }
 
   @Override
@@ -197,44 +195,39 @@ public final class Cluster implements ClusterControl {
     others.remove(log.self());
     return peerClient
         .health(others)
-        .thenApply(
-            told -> {
-              var all = new HashMap<>(told);
-              if (roster.members().contains(log.self())) {
-                all.put(log.self(), desk.health());
-              }
-              return StatusAssembler.of(id.get(), roster, all);
-            });
-  }
-
-  @Override
-  public CompletableFuture<String> add(String name, String address) {
-    return begin(
-        () -> {
-          ClusterNode.checkName(name);
-          InetSocketAddress at = PeerAddress.parse("node '" + name + "'", address);
-          return edits
-              .edit(now -> now.with(name, at))
-              .thenApply(
-                  roster -> {
-                    logger.info("Adding node {} at {} to the cluster", name, address);
-                    return token(roster, name);
-                  });
+        .thenApply(told -> {
+          var all = new HashMap<>(told);
+          if (roster.members().contains(log.self())) {
+            all.put(log.self(), desk.health());
+          }
+          return StatusAssembler.of(id.get(), roster, all);
         });
   }
 
   @Override
+  public CompletableFuture<String> add(String name, String address) {
+    return begin(() -> {
+      ClusterNode.checkName(name);
+      InetSocketAddress at = PeerAddress.parse("node '" + name + "'", address);
+      return edits
+          .edit(now -> now.with(name, at))
+          .thenApply(roster -> {
+            logger.info("Adding node {} at {} to the cluster", name, address);
+            return token(roster, name);
+          });
+    });
+  }
+
+  @Override
   public CompletableFuture<Void> remove(String name) {
-    return begin(
-        () ->
-            edits
-                .read()
-                .thenCompose(fresh -> status())
-                .thenCompose(
-                    status -> {
-                      var removal = new RemovalCheck(status, name);
-                      return edits.edit(removal::from).thenCompose(left -> departure(removal));
-                    }));
+    return begin(() ->
+        edits
+            .read()
+            .thenCompose(fresh -> status())
+            .thenCompose(status -> {
+              var removal = new RemovalCheck(status, name);
+              return edits.edit(removal::from).thenCompose(left -> departure(removal));
+            }));
   }
 
   /**
@@ -250,46 +243,40 @@ public final class Cluster implements ClusterControl {
 
   @Override
   public CompletableFuture<Void> transfer(String name) {
-    return begin(
-        () ->
-            edits
-                .read()
-                .thenCompose(
-                    roster -> {
-                      Member to = roster.require(name).member();
-                      Member leader = log.leader();
-                      if (leader == null) {
-                        throw new UnavailableException("the cluster has no leader: try again");
-                      }
-                      return leader.equals(log.self())
-                          ? desk.transferLeadership(to)
-                          : peerClient.send(leader, new PeerQuestion.LetLead(to));
-                    })
-                .thenAccept(
-                    answer -> {
-                      if (answer instanceof Answer.Refused refused) {
-                        throw refused.forGood()
-                            ? new InvalidArgumentException(refused.why())
-                            : new UnavailableException(refused.why());
-                      }
-                    }));
+    return begin(() ->
+        edits
+            .read()
+            .thenCompose(roster -> {
+              Member to = roster.require(name).member();
+              Member leader = log.leader();
+              if (leader == null) {
+                throw new UnavailableException("the cluster has no leader: try again");
+              }
+              return leader.equals(log.self())
+                  ? desk.transferLeadership(to)
+                  : peerClient.send(leader, new PeerQuestion.LetLead(to));
+            })
+            .thenAccept(answer -> {
+              if (answer instanceof Answer.Refused refused) {
+                throw refused.forGood()
+                    ? new InvalidArgumentException(refused.why())
+                    : new UnavailableException(refused.why());
+              }
+            }));
   }
 
   @Override
   public CompletableFuture<String> heal(String name) {
-    return begin(
-        () ->
-            status()
-                .thenCompose(
-                    status -> {
-                      requireStopped(status, name);
-                      return edits.edit(now -> now.renewed(name));
-                    })
-                .thenApply(
-                    roster -> {
-                      logger.info("Replacing node {}", name);
-                      return token(roster, name);
-                    }));
+    return begin(() ->
+        status()
+            .thenCompose(status -> {
+              requireStopped(status, name);
+              return edits.edit(now -> now.renewed(name));
+            })
+            .thenApply(roster -> {
+              logger.info("Replacing node {}", name);
+              return token(roster, name);
+            }));
   }
 
   private static void requireStopped(ClusterStatus status, String name) {

@@ -94,17 +94,16 @@ public final class ClusterDesk {
   private CompletableFuture<Answer> hasMoved(PeerQuestion.HaveMoved moved) {
     var to = InetSocketAddress.createUnresolved(moved.host(), moved.port());
     return edits
-        .edit(
-            roster -> {
-              ClusterNode node = roster.node(moved.member().number()).orElse(null);
-              if (node == null || !node.member().equals(moved.member())) {
-                throw new InvalidArgumentException(
-                    "cannot update the address of "
-                        + log.nameOf(moved.member())
-                        + ": it is not a cluster member");
-              }
-              return roster.moved(node.name(), to);
-            })
+        .edit(roster -> {
+          ClusterNode node = roster.node(moved.member().number()).orElse(null);
+          if (node == null || !node.member().equals(moved.member())) {
+            throw new InvalidArgumentException(
+                "cannot update the address of "
+                    + log.nameOf(moved.member())
+                    + ": it is not a cluster member");
+          }
+          return roster.moved(node.name(), to);
+        })
         .thenApply(roster -> new Answer.Done());
   }
 
@@ -159,33 +158,32 @@ public final class ClusterDesk {
   /** Binds a member to the first directory that joins as it. Idempotent (guarantee G13). */
   private CompletableFuture<Answer> mayJoin(Member member, long claim) {
     return edits
-        .edit(
-            roster -> {
-              String against = roster.refusal(member);
-              ClusterNode node = roster.node(member.number()).orElse(null);
-              if (node != null && node.member().incarnation() > member.incarnation()) {
-                throw new InvalidArgumentException(
-                    ("the join token is out of date because node '%s' has been healed since: start it"
-                            + " with the new join token that 'holdfast cluster heal' printed")
-                        .formatted(node.name()));
-              }
-              if (against != null || node == null || !node.member().equals(member)) {
-                throw new InvalidArgumentException(
-                    against != null
-                        ? against
-                        : "the member list does not contain " + log.nameOf(member));
-              }
-              if (node.claim() == claim) {
-                return roster;
-              }
-              if (node.claim() != 0) {
-                throw new InvalidArgumentException(
-                    ("another directory has joined as node '%s' with this token: if it was lost, run"
-                            + " 'holdfast cluster heal' to get a new token")
-                        .formatted(node.name()));
-              }
-              return roster.claimed(node, claim);
-            })
+        .edit(roster -> {
+          String against = roster.refusal(member);
+          ClusterNode node = roster.node(member.number()).orElse(null);
+          if (node != null && node.member().incarnation() > member.incarnation()) {
+            throw new InvalidArgumentException(
+                ("the join token is out of date because node '%s' has been healed since: start it"
+                        + " with the new join token that 'holdfast cluster heal' printed")
+                    .formatted(node.name()));
+          }
+          if (against != null || node == null || !node.member().equals(member)) {
+            throw new InvalidArgumentException(
+                against != null
+                    ? against
+                    : "the member list does not contain " + log.nameOf(member));
+          }
+          if (node.claim() == claim) {
+            return roster;
+          }
+          if (node.claim() != 0) {
+            throw new InvalidArgumentException(
+                ("another directory has joined as node '%s' with this token: if it was lost, run"
+                        + " 'holdfast cluster heal' to get a new token")
+                    .formatted(node.name()));
+          }
+          return roster.claimed(node, claim);
+        })
         .thenApply(roster -> new Answer.Done());
   }
 

@@ -69,13 +69,12 @@ final class DiskLeaderTransfer {
     candidates.entrySet().stream()
         .filter(each -> each.getValue().room())
         .max(Map.Entry.comparingByValue(preference))
-        .ifPresent(
-            each -> {
-              pollsToSkip.set(POLLS_BETWEEN_ATTEMPTS);
-              logger.warn(
-                  "The leader's disk is full; transferring leadership to {}",
-                  log.nameOf(each.getKey()));
-              var unused = handler.transferLeadership(each.getKey());
-            });
+        .ifPresent(each -> {
+          pollsToSkip.set(POLLS_BETWEEN_ATTEMPTS);
+          logger.warn(
+              "The leader's disk is full; transferring leadership to {}",
+              log.nameOf(each.getKey()));
+          var unused = handler.transferLeadership(each.getKey());
+        });
   }
 }

@@ -44,13 +44,12 @@ final class MemberListUpdater {
 
   private CompletableFuture<Roster> edit(UnaryOperator<Roster> change, int attempts) {
     return read()
-        .thenCompose(
-            now -> {
-              Roster next = change.apply(now);
-              return next.equals(now)
-                  ? CompletableFuture.completedFuture(now)
-                  : write(next).thenCompose(done -> done ? written(next) : retry(change, attempts));
-            });
+        .thenCompose(now -> {
+          Roster next = change.apply(now);
+          return next.equals(now)
+              ? CompletableFuture.completedFuture(now)
+              : write(next).thenCompose(done -> done ? written(next) : retry(change, attempts));
+        });
   }
 
   private CompletableFuture<Boolean> write(Roster next) {

@@ -42,22 +42,20 @@ final class PeerClient {
   private CompletableFuture<Answer> askHealth(Member member) {
     if (old.computeIfPresent(member, (key, left) -> left > 0 ? left - 1 : null) != null) {
       return send(member, new PeerQuestion.HowAreYou())
-          .whenComplete(
-              (answer, failure) -> {
-                if (failure != null) {
-                  old.remove(member); // It may be restarting for an upgrade.
-                }
-              });
+          .whenComplete((answer, failure) -> {
+            if (failure != null) {
+              old.remove(member); // It may be restarting for an upgrade.
+            }
+          });
     }
     return send(member, new PeerQuestion.GetHealth())
-        .thenCompose(
-            answer -> {
-              if (answer instanceof Answer.Refused) {
-                old.put(member, OLD_REQUESTS);
-                return send(member, new PeerQuestion.HowAreYou());
-              }
-              return CompletableFuture.completedFuture(answer);
-            });
+        .thenCompose(answer -> {
+          if (answer instanceof Answer.Refused) {
+            old.put(member, OLD_REQUESTS);
+            return send(member, new PeerQuestion.HowAreYou());
+          }
+          return CompletableFuture.completedFuture(answer);
+        });
   }
 
   private static BiFunction<@Nullable Answer, Throwable, Boolean> collectInto(

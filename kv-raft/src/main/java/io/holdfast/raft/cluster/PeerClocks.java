@@ -64,16 +64,14 @@ final class PeerClocks {
   /** Checks the format first, because an earlier release logs each request that it cannot read. */
   private CompletableFuture<OptionalLong> ask(Member peer) {
     return send.apply(peer, new PeerQuestion.CheckFormat(Command.CreateBucketAt.FORMAT))
-        .thenCompose(
-            format ->
-                format instanceof Answer.Done
-                    ? send.apply(peer, new PeerQuestion.GetClock())
-                    : CompletableFuture.completedFuture(format))
-        .thenApply(
-            answer ->
-                answer instanceof Answer.Time time
-                    ? OptionalLong.of(time.now().epochNanos() - clock.nanos())
-                    : OptionalLong.empty());
+        .thenCompose(format ->
+            format instanceof Answer.Done
+                ? send.apply(peer, new PeerQuestion.GetClock())
+                : CompletableFuture.completedFuture(format))
+        .thenApply(answer ->
+            answer instanceof Answer.Time time
+                ? OptionalLong.of(time.now().epochNanos() - clock.nanos())
+                : OptionalLong.empty());
   }
 
   /** Publishes an answer as it arrives, because the writes of a first leader wait for it. */

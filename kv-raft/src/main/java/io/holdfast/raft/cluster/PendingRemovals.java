@@ -92,14 +92,13 @@ final class PendingRemovals {
             ? CompletableFuture.completedFuture(handler.health())
             : peerClient.send(leader, new PeerQuestion.HowAreYou());
     var unused =
-        asked.handle(
-            (answer, failure) -> {
-              if (answer instanceof Answer.Health health && !health.voters().isEmpty()) {
-                onHealth(health);
-              }
-              busy.set(false);
-              return answer;
-            });
+        asked.handle((answer, failure) -> {
+          if (answer instanceof Answer.Health health && !health.voters().isEmpty()) {
+            onHealth(health);
+          }
+          busy.set(false);
+          return answer;
+        });
   }
 
   private void onHealth(Answer.Health health) {

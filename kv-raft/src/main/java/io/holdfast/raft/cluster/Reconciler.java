@@ -164,16 +164,14 @@ final class Reconciler {
     next.stream()
         .filter(voters::reaches)
         .min(Comparator.comparingInt(Member::number))
-        .ifPresent(
-            successor -> {
-              logger.info(
-                  "Transferring leadership to {} before leaving the cluster",
-                  log.nameOf(successor));
-              String reason = voters.transfer(successor);
-              if (reason != null) {
-                logFailure("make " + log.nameOf(successor) + " the leader", reason);
-              }
-            });
+        .ifPresent(successor -> {
+          logger.info(
+              "Transferring leadership to {} before leaving the cluster", log.nameOf(successor));
+          String reason = voters.transfer(successor);
+          if (reason != null) {
+            logFailure("make " + log.nameOf(successor) + " the leader", reason);
+          }
+        });
   }
 
   private boolean moveSelf(Roster roster) {
@@ -202,10 +200,9 @@ final class Reconciler {
         .filter(each -> !each.equals(log.self()) && log.voters().reaches(each))
         .findAny()
         .map(each -> peerClient.send(each, news).thenAccept(Reconciler::requireDone))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new UnavailableException("no other node can be reached")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new UnavailableException("no other node can be reached")));
   }
 
   private static void requireDone(PeerQuestion.Answer answer) {
@@ -216,14 +213,13 @@ final class Reconciler {
 
   private boolean track(CompletableFuture<?> step, String what) {
     var unused =
-        step.handle(
-            (done, failure) -> {
-              if (failure != null) {
-                logFailure(what, String.valueOf(failure.getMessage()));
-              }
-              busy.set(false);
-              return done;
-            });
+        step.handle((done, failure) -> {
+          if (failure != null) {
+            logFailure(what, String.valueOf(failure.getMessage()));
+          }
+          busy.set(false);
+          return done;
+        });
     return true;
   }
 

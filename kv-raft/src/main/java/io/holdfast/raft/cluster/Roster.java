@@ -59,9 +59,8 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   /** Creates the initial member list, numbering the nodes in name order. */
   public static Roster founding(SortedMap<String, InetSocketAddress> addresses) {
     var nodes = new ArrayList<ClusterNode>();
-    addresses.forEach(
-        (name, address) ->
-            nodes.add(ClusterNode.at(name, new Member(nodes.size() + 1, 0), address)));
+    addresses.forEach((name, address) ->
+        nodes.add(ClusterNode.at(name, new Member(nodes.size() + 1, 0), address)));
     return new Roster(0, nodes.size() + 1, nodes);
   }
 
@@ -115,16 +114,15 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
    */
   public String text() {
     return nodes.stream()
-        .map(
-            node ->
-                "\n%s %s %s %s %s %x"
-                    .formatted(
-                        node.name(),
-                        node.member().number(),
-                        node.member().incarnation(),
-                        node.host(),
-                        node.port(),
-                        node.claim()))
+        .map(node ->
+            "\n%s %s %s %s %s %x"
+                .formatted(
+                    node.name(),
+                    node.member().number(),
+                    node.member().incarnation(),
+                    node.host(),
+                    node.port(),
+                    node.claim()))
         .collect(Collectors.joining("", FORM + " " + nextNumber, ""));
   }
 
@@ -155,10 +153,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
    */
   public ClusterNode require(String name) {
     return named(name)
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "the cluster has no node '%s', its nodes are %s".formatted(name, names())));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "the cluster has no node '%s', its nodes are %s".formatted(name, names())));
   }
 
   /** Returns a copy with a new node, which gets the next number. */

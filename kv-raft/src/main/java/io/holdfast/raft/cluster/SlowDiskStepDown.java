@@ -54,15 +54,14 @@ final class SlowDiskStepDown {
         peerClient
             .health(others)
             .thenApply(health -> resign(health, voters.size()))
-            .whenComplete(
-                (resigned, failure) -> {
-                  busy.set(false);
-                  if (failure == null && resigned) {
-                    // Last, because the log file may be on the same disk.
-                    logger.warn(
-                        "The leader's disk is slow; stepping down so that another node is elected");
-                  }
-                });
+            .whenComplete((resigned, failure) -> {
+              busy.set(false);
+              if (failure == null && resigned) {
+                // Last, because the log file may be on the same disk.
+                logger.warn(
+                    "The leader's disk is slow; stepping down so that another node is elected");
+              }
+            });
   }
 
   /**
@@ -75,10 +74,9 @@ final class SlowDiskStepDown {
     boolean stalled = log.isDiskStalled();
     List<Member> better =
         others.entrySet().stream()
-            .filter(
-                each ->
-                    each.getValue().disk() == DiskSpeed.FAST
-                        || (stalled && each.getValue().disk() == DiskSpeed.MODERATE))
+            .filter(each ->
+                each.getValue().disk() == DiskSpeed.FAST
+                    || (stalled && each.getValue().disk() == DiskSpeed.MODERATE))
             .sorted(
                 Map.Entry.comparingByValue(Comparator.comparingLong(health -> -health.applied())))
             .map(Map.Entry::getKey)

@@ -165,14 +165,13 @@ final class StandaloneGroup implements ConsensusGroup {
 
   private void write(long expectedTerm, byte[] entry, Proposal proposal) {
     if (term == 0 || term != expectedTerm || closed) {
-      proposal.failed(
-          () ->
-              new UnavailableException(
-                  "not written: "
-                      + self
-                      + " is not the leader in term "
-                      + expectedTerm
-                      + "; try again"));
+      proposal.failed(() ->
+          new UnavailableException(
+              "not written: "
+                  + self
+                  + " is not the leader in term "
+                  + expectedTerm
+                  + "; try again"));
       return;
     }
     try {
@@ -204,12 +203,11 @@ final class StandaloneGroup implements ConsensusGroup {
 
   private void fail(Proposal proposal, String reason) {
     term = 0;
-    proposal.failed(
-        () ->
-            new IndeterminateException(
-                "it is not known whether the commands took effect: "
-                    + reason
-                    + "; read the key before retrying"));
+    proposal.failed(() ->
+        new IndeterminateException(
+            "it is not known whether the commands took effect: "
+                + reason
+                + "; read the key before retrying"));
   }
 
   @Override
@@ -249,10 +247,9 @@ final class StandaloneGroup implements ConsensusGroup {
           if (term != 0) {
             confirmation.confirmed();
           } else {
-            confirmation.failed(
-                () ->
-                    new UnavailableException(
-                        "the read could not be confirmed: " + self + " has stopped"));
+            confirmation.failed(() ->
+                new UnavailableException(
+                    "the read could not be confirmed: " + self + " has stopped"));
           }
         },
         () ->

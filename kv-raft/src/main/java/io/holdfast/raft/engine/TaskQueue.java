@@ -31,12 +31,11 @@ final class TaskQueue {
   boolean offer(Runnable task, Runnable late) {
     var begun = new AtomicBoolean();
     boolean wake =
-        offer(
-            () -> {
-              if (begun.compareAndSet(false, true)) {
-                task.run();
-              }
-            });
+        offer(() -> {
+          if (begun.compareAndSet(false, true)) {
+            task.run();
+          }
+        });
     if (closed && begun.compareAndSet(false, true)) {
       late.run();
     }

@@ -129,17 +129,16 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
             ? security.rejectionReason(ctx.pipeline(), hello.from())
             : null;
     // The verdict can wait for the bootstrap state to be synced.
-    inOrder.execute(
-        () -> {
-          try {
-            Belonging.Verdict verdict = verdict(hello, mismatch, untrusted);
-            ctx.executor().execute(() -> conclude(ctx, hello.from(), verdict));
-          } catch (RejectedExecutionException closing) {
-            logger.debug("The transport closed during a handshake", closing);
-          } catch (RuntimeException e) {
-            ctx.pipeline().fireExceptionCaught(e);
-          }
-        });
+    inOrder.execute(() -> {
+      try {
+        Belonging.Verdict verdict = verdict(hello, mismatch, untrusted);
+        ctx.executor().execute(() -> conclude(ctx, hello.from(), verdict));
+      } catch (RejectedExecutionException closing) {
+        logger.debug("The transport closed during a handshake", closing);
+      } catch (RuntimeException e) {
+        ctx.pipeline().fireExceptionCaught(e);
+      }
+    });
   }
 
   private String answer(String inquiry) {

@@ -76,11 +76,10 @@ final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
         .answer
         .completeOnTimeout("", TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .whenComplete((text, failure) -> channel.close())
-        .thenCompose(
-            text ->
-                inquiry.dropped && attempts > 1
-                    ? send(bootstrap, options, address, question, attempts - 1)
-                    : CompletableFuture.completedFuture(text));
+        .thenCompose(text ->
+            inquiry.dropped && attempts > 1
+                ? send(bootstrap, options, address, question, attempts - 1)
+                : CompletableFuture.completedFuture(text));
   }
 
   private void closed() {

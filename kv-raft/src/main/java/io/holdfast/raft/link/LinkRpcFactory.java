@@ -101,10 +101,9 @@ public final class LinkRpcFactory implements RaftRpcFactory {
   }
 
   private RaftRpcFactory next() {
-    return next.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "JRaft has no RPC transport for this application: declare jraft-core as a direct"
-                    + " dependency, because kv-raft excludes Bolt"));
+    return next.orElseThrow(() ->
+        new IllegalStateException(
+            "JRaft has no RPC transport for this application: declare jraft-core as a direct"
+                + " dependency, because kv-raft excludes Bolt"));
   }
 }

@@ -140,11 +140,10 @@ public final class NettyLink implements PeerLink {
             InetSocketAddress.createUnresolved(address.getHostString(), address.getPort()),
             LOOKUP_TIMEOUT_SECONDS,
             TimeUnit.SECONDS)
-        .thenCompose(
-            found ->
-                found.isUnresolved()
-                    ? CompletableFuture.completedFuture("")
-                    : Inquiry.send(outbound.clone(loops.next()), options, found, question));
+        .thenCompose(found ->
+            found.isUnresolved()
+                ? CompletableFuture.completedFuture("")
+                : Inquiry.send(outbound.clone(loops.next()), options, found, question));
   }
 
   @Override

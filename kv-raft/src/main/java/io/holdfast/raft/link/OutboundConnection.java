@@ -200,16 +200,15 @@ final class OutboundConnection {
     calls.put(
         id, new Call(callback, executor, bytes, deadline + allowance(unansweredBytes), renewal));
     on.writeAndFlush(new LinkFrame.Request(id, request))
-        .addListener(
-            (ChannelFuture sent) -> {
-              if (!sent.isSuccess()) {
-                end(
-                    id,
-                    null,
-                    new RemotingException(
-                        "could not send to " + options.nameOf(peer) + ": " + sent.cause()));
-              }
-            });
+        .addListener((ChannelFuture sent) -> {
+          if (!sent.isSuccess()) {
+            end(
+                id,
+                null,
+                new RemotingException(
+                    "could not send to " + options.nameOf(peer) + ": " + sent.cause()));
+          }
+        });
   }
 
   /** Returns the extra time allowed for transferring {@code bytes}. */
@@ -265,20 +264,17 @@ final class OutboundConnection {
     calls.replaceAll((id, call) -> id > advancedAfter ? call.renewedAt(now) : call);
     advancedAfter = Long.MAX_VALUE;
     List<Long> late = new ArrayList<>();
-    calls.forEach(
-        (id, call) -> {
-          if (now - call.deadline() >= 0) {
-            late.add(id);
-          }
-        });
+    calls.forEach((id, call) -> {
+      if (now - call.deadline() >= 0) {
+        late.add(id);
+      }
+    });
     long allowance = allowance(unansweredBytes);
-    late.forEach(
-        id ->
-            end(
-                id,
-                null,
-                new InvokeTimeoutException(
-                    "the request to " + options.nameOf(peer) + " timed out")));
+    late.forEach(id ->
+        end(
+            id,
+            null,
+            new InvokeTimeoutException("the request to " + options.nameOf(peer) + " timed out")));
     if (liveness.isStalled(now, allowance, /* afterHandshake= */ ready == on)) {
       stalled = ready == on;
       reason = "no response for " + DurationText.display(Duration.ofNanos(liveness.silence(now)));

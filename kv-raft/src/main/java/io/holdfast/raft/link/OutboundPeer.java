@@ -108,12 +108,11 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   }
 
   void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          drop();
-          close(messages);
-        });
+    loop.execute(() -> {
+      closed = true;
+      drop();
+      close(messages);
+    });
   }
 
   private void connectMessages() {

@@ -121,12 +121,11 @@ final class FileDisk implements Disk {
     if (!isPosix(folder)) {
       return; // Java cannot open a directory on Windows.
     }
-    ChannelFile.withoutInterrupt(
-        () -> {
-          try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-          }
-        });
+    ChannelFile.withoutInterrupt(() -> {
+      try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        channel.force(true);
+      }
+    });
   }
 
   @Override

@@ -177,16 +177,15 @@ public final class SegmentedLog implements AutoCloseable {
    * A {@code firstKept} beyond the end works as {@link #reset}.
    */
   public void truncateBefore(long firstKept) {
-    change(
-        () -> {
-          if (firstKept > index.next()) {
-            resetLocked(firstKept);
-          } else if (firstKept > index.first()) {
-            chain.control(FrameKind.TRUNCATE_BEFORE, firstKept);
-            index.truncateBefore(firstKept);
-            chain.dropUnused();
-          }
-        });
+    change(() -> {
+      if (firstKept > index.next()) {
+        resetLocked(firstKept);
+      } else if (firstKept > index.first()) {
+        chain.control(FrameKind.TRUNCATE_BEFORE, firstKept);
+        index.truncateBefore(firstKept);
+        chain.dropUnused();
+      }
+    });
   }
 
   /**
@@ -194,18 +193,17 @@ public final class SegmentedLog implements AutoCloseable {
    * 1}.
    */
   public void truncateAfter(long lastKept) {
-    change(
-        () -> {
-          if (lastKept < index.first() - 1) {
-            throw new IllegalArgumentException(
-                "cannot truncate %s after record %s, expected %s or more"
-                    .formatted(folder, lastKept, index.first() - 1));
-          }
-          if (lastKept < index.next() - 1) {
-            chain.control(FrameKind.TRUNCATE_AFTER, lastKept);
-            index.truncateAfter(lastKept);
-          }
-        });
+    change(() -> {
+      if (lastKept < index.first() - 1) {
+        throw new IllegalArgumentException(
+            "cannot truncate %s after record %s, expected %s or more"
+                .formatted(folder, lastKept, index.first() - 1));
+      }
+      if (lastKept < index.next() - 1) {
+        chain.control(FrameKind.TRUNCATE_AFTER, lastKept);
+        index.truncateAfter(lastKept);
+      }
+    });
   }
 
   /** Durably drops all records and continues at {@code nextIndex}. */
@@ -336,13 +334,12 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   private void change(Change change) {
-    maintain(
-        () -> {
-          change.run();
-          if (writes.count() && maintainer != null) {
-            maintainer.wake();
-          }
-        });
+    maintain(() -> {
+      change.run();
+      if (writes.count() && maintainer != null) {
+        maintainer.wake();
+      }
+    });
   }
 
   /** Runs a change under the write lock. Any failure during a write is fatal. */

@@ -168,18 +168,17 @@ public final class VoteFile implements AutoCloseable {
 
   /** Returns a check that the stored vote matches the one in memory. */
   FileScrub scrubbing() {
-    return FileScrub.atOnce(
-        () -> {
-          lock.lock();
-          try {
-            latch.check();
-            return closed ? 0 : verify();
-          } catch (DamagedFileException e) {
-            throw latch.damaged(e);
-          } finally {
-            lock.unlock();
-          }
-        });
+    return FileScrub.atOnce(() -> {
+      lock.lock();
+      try {
+        latch.check();
+        return closed ? 0 : verify();
+      } catch (DamagedFileException e) {
+        throw latch.damaged(e);
+      } finally {
+        lock.unlock();
+      }
+    });
   }
 
   private int verify() {

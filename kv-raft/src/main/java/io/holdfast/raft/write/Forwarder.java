@@ -240,15 +240,14 @@ final class Forwarder {
   }
 
   private void failIndeterminate(Collection<PendingBatch> all, String reason) {
-    all.forEach(
-        each ->
-            batcher.failed(
-                each.batch,
-                () ->
-                    new IndeterminateException(
-                        "it is not known whether the write took effect: "
-                            + reason
-                            + "; read the key before retrying")));
+    all.forEach(each ->
+        batcher.failed(
+            each.batch,
+            () ->
+                new IndeterminateException(
+                    "it is not known whether the write took effect: "
+                        + reason
+                        + "; read the key before retrying")));
   }
 
   /**

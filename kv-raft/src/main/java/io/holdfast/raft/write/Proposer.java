@@ -75,10 +75,8 @@ final class Proposer {
       // Probably out of memory. The batch was never proposed, so the failure is definite.
       int commands = content.commands().size();
       logger.error("Could not encode a batch of {} commands; it was not written", commands, e);
-      proposal.failed(
-          () ->
-              new UnavailableException(
-                  "nothing was written: the log entry could not be encoded", e));
+      proposal.failed(() ->
+          new UnavailableException("nothing was written: the log entry could not be encoded", e));
       return;
     }
     node.group().propose(term, entry, proposal);

@@ -23,10 +23,9 @@ class VoterPlannerTest {
   private static Set<Member> members(String text) {
     return Arrays.stream(text.split(" "))
         .map(each -> each.split("\\.", 2))
-        .map(
-            parts ->
-                new Member(
-                    Integer.parseInt(parts[0]), parts.length > 1 ? Integer.parseInt(parts[1]) : 0))
+        .map(parts ->
+            new Member(
+                Integer.parseInt(parts[0]), parts.length > 1 ? Integer.parseInt(parts[1]) : 0))
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -114,11 +113,10 @@ class VoterPlannerTest {
 
   private static List<Set<Member>> subsets(Set<Member> all) {
     return IntStream.range(0, 1 << all.size())
-        .mapToObj(
-            bits ->
-                all.stream()
-                    .filter(each -> ((bits >> (each.number() - 1)) & 1) == 1)
-                    .collect(Collectors.toSet()))
+        .mapToObj(bits ->
+            all.stream()
+                .filter(each -> ((bits >> (each.number() - 1)) & 1) == 1)
+                .collect(Collectors.toSet()))
         .toList();
   }
 }

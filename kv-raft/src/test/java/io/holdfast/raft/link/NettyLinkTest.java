@@ -82,11 +82,10 @@ class NettyLinkTest {
       var link = NettyLink.open(LinkOptions.of("c", ONE, address, addresses::get));
       var started = new CountDownLatch(1);
       var other =
-          CompletableFuture.runAsync(
-              () -> {
-                started.countDown();
-                link.close();
-              });
+          CompletableFuture.runAsync(() -> {
+            started.countDown();
+            link.close();
+          });
       started.await();
 
       link.close();
@@ -103,11 +102,10 @@ class NettyLinkTest {
     var seen = Collections.synchronizedList(new ArrayList<Long>());
     var one = link(ONE);
     link(TWO)
-        .serve(
-            (request, answer) -> {
-              seen.add(((RpcRequests.RequestVoteRequest) request).getTerm());
-              answer.accept(voteOf(request));
-            });
+        .serve((request, answer) -> {
+          seen.add(((RpcRequests.RequestVoteRequest) request).getTerm());
+          answer.accept(voteOf(request));
+        });
     connect(one, TWO);
 
     CompletableFuture<Message> last = new CompletableFuture<>();
@@ -347,16 +345,15 @@ class NettyLinkTest {
     var two = link(TWO);
     var entered = new CountDownLatch(1);
     var heartbeatSeen = new CountDownLatch(1);
-    two.serve(
-        (request, answer) -> {
-          if (request instanceof BytesValue) {
-            entered.countDown();
-            awaitQuietly(heartbeatSeen);
-          } else {
-            heartbeatSeen.countDown();
-          }
-          answer.accept(request);
-        });
+    two.serve((request, answer) -> {
+      if (request instanceof BytesValue) {
+        entered.countDown();
+        awaitQuietly(heartbeatSeen);
+      } else {
+        heartbeatSeen.countDown();
+      }
+      answer.accept(request);
+    });
     connect(one, TWO);
 
     var large = ask(one, TWO, bytes(1), LONG);

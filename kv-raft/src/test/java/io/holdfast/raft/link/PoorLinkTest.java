@@ -100,12 +100,11 @@ class PoorLinkTest {
   @Test
   void shouldExtendOnlyTheTransfersThatAreStillOnTheirWay() throws Exception {
     BytesValue ignored = bytes(5_000);
-    receiver.serve(
-        (request, answer) -> {
-          if (!request.equals(ignored)) {
-            answer.accept(SMALL);
-          }
-        });
+    receiver.serve((request, answer) -> {
+      if (!request.equals(ignored)) {
+        answer.accept(SMALL);
+      }
+    });
     proxy.throttle(MEGABIT);
 
     var delivered = send(sender, ignored, SECOND);

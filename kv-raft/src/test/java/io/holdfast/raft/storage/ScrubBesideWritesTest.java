@@ -57,29 +57,26 @@ class ScrubBesideWritesTest {
 
   @Test
   void shouldFindNoDamageWhileTheTailIsTruncatedAndRewritten() throws Exception {
-    everywhere(
-        node -> {
-          node.log.truncateAfter(45);
-          append(node.log, 4, 300);
-        });
+    everywhere(node -> {
+      node.log.truncateAfter(45);
+      append(node.log, 4, 300);
+    });
   }
 
   @Test
   void shouldFindNoDamageDuringALogReset() throws Exception {
-    everywhere(
-        node -> {
-          node.log.reset(1000);
-          append(node.log, 20, 900);
-        });
+    everywhere(node -> {
+      node.log.reset(1000);
+      append(node.log, 20, 900);
+    });
   }
 
   @Test
   void shouldFindNoDamageDuringANewSnapshotAndVote() throws Exception {
-    everywhere(
-        node -> {
-          snapshot(node.snapshots, 40);
-          node.vote.write(new Vote(9, "node-2:0"));
-        });
+    everywhere(node -> {
+      snapshot(node.snapshots, 40);
+      node.vote.write(new Vote(9, "node-2:0"));
+    });
   }
 
   @Test

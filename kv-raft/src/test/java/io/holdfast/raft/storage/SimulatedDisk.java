@@ -148,11 +148,10 @@ public final class SimulatedDisk implements Disk {
   synchronized void powerCut(RandomGenerator random) {
     unsyncedNames
         .values()
-        .forEach(
-            changes ->
-                changes
-                    .subList(0, random.nextInt(changes.size() + 1))
-                    .forEach(each -> each.accept(durableNames)));
+        .forEach(changes ->
+            changes
+                .subList(0, random.nextInt(changes.size() + 1))
+                .forEach(each -> each.accept(durableNames)));
     unsyncedNames.clear();
     names.clear();
     names.putAll(durableNames);

@@ -56,13 +56,12 @@ final class SimulatedInode {
   void powerCut(RandomGenerator random) {
     boolean grown = visible.length > durable.length && random.nextBoolean();
     var kept = Arrays.copyOf(durable, grown ? visible.length : durable.length);
-    unsynced.forEach(
-        (sector, versions) -> {
-          int choice = random.nextInt(versions.size() + 1);
-          if (choice > 0) {
-            put(kept, sector, versions.get(choice - 1));
-          }
-        });
+    unsynced.forEach((sector, versions) -> {
+      int choice = random.nextInt(versions.size() + 1);
+      if (choice > 0) {
+        put(kept, sector, versions.get(choice - 1));
+      }
+    });
     visible = kept;
     durable = kept.clone();
     unsynced.clear();

@@ -465,17 +465,15 @@ class BatcherTest {
 
   private List<List<String>> keys() {
     return sealed.stream()
-        .map(
-            batch ->
-                batch.commands().stream()
-                    .map(
-                        command ->
-                            command instanceof Command.Write write
-                                ? write.operations()
-                                : Collections.<Operation>emptyList())
-                    .flatMap(List::stream)
-                    .map(Operation::key)
-                    .toList())
+        .map(batch ->
+            batch.commands().stream()
+                .map(command ->
+                    command instanceof Command.Write write
+                        ? write.operations()
+                        : Collections.<Operation>emptyList())
+                .flatMap(List::stream)
+                .map(Operation::key)
+                .toList())
         .toList();
   }
 

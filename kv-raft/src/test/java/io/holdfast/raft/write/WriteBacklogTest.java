@@ -51,11 +51,10 @@ class WriteBacklogTest {
     Write(Command command, Sender sender) {
       answer = batcher.submit(command, CommandSize.of(command), sender);
       var unused =
-          answer.whenComplete(
-              (outcome, failed) -> {
-                took = Duration.ofNanos(time.clock().nanos() - began);
-                failure = failed;
-              });
+          answer.whenComplete((outcome, failed) -> {
+            took = Duration.ofNanos(time.clock().nanos() - began);
+            failure = failed;
+          });
     }
 
     boolean succeeded() {

@@ -79,9 +79,8 @@ public final class BenchRun {
     Map<Contender, List<RoundResult>> results =
         row.workload() == Workload.START ? starts() : loads(row);
     List<ServerResult> measured = new ArrayList<>();
-    results.forEach(
-        (contender, rounds) ->
-            measured.add(ServerResult.of(contender.name(), contender.durability(), rounds)));
+    results.forEach((contender, rounds) ->
+        measured.add(ServerResult.of(contender.name(), contender.durability(), rounds)));
     return new RowReport(row, floor, measured);
   }
 

@@ -66,11 +66,10 @@ public final class Contender implements AutoCloseable {
   /** Returns the kind of server, for starting more instances. Fails for an external server. */
   ServerKind kind() {
     return Optional.ofNullable(kind)
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "workload 'start' needs a server that the benchmark starts itself:"
-                        + " omit --url"));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "workload 'start' needs a server that the benchmark starts itself:"
+                    + " omit --url"));
   }
 
   @Override

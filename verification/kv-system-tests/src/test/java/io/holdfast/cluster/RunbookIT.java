@@ -188,12 +188,11 @@ class RunbookIT {
           "three voters that serve clients",
           () ->
               Waiting.on(admin.status()).nodes().stream()
-                  .allMatch(
-                      node ->
-                          node.answers()
-                              && !node.clients().isEmpty()
-                              && (node.role() == ClusterStatus.Role.LEADER
-                                  || node.role() == ClusterStatus.Role.FOLLOWER)));
+                  .allMatch(node ->
+                      node.answers()
+                          && !node.clients().isEmpty()
+                          && (node.role() == ClusterStatus.Role.LEADER
+                              || node.role() == ClusterStatus.Role.FOLLOWER)));
       Eventually.until(
           LONG, "the default quota", () -> once(() -> Waiting.on(admin.quota())).isDefault());
     }
@@ -218,11 +217,10 @@ class RunbookIT {
   void shouldRecoverFromDnsNodeAndQuorumFailuresWithTheSameStartCommand() throws Exception {
     register(List.of(1, 2));
     var late =
-        new FutureTask<>(
-            () -> {
-              start(3);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          start(3);
+          return true;
+        });
     scheduler.execute(late);
     start(1);
     start(2);

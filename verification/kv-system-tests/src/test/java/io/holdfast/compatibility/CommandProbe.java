@@ -133,11 +133,10 @@ final class CommandProbe {
     try (var locks = Locks.on(store, options -> options.leaseTtl(Client.TIMEOUT))) {
       // A thread that waits for its own lock shows every field, the deadlock included.
       var deadlocked =
-          inBackground(
-              () -> {
-                locks.mutex("l").acquire(Client.TIMEOUT);
-                return locks.mutex("l").acquire(Client.TIMEOUT);
-              });
+          inBackground(() -> {
+            locks.mutex("l").acquire(Client.TIMEOUT);
+            return locks.mutex("l").acquire(Client.TIMEOUT);
+          });
       Eventually.until(Client.TIMEOUT, "a waiter", () -> !locks.status("l").waiters().isEmpty());
       json("lock ls");
       json("lock why", "l");
@@ -149,13 +148,12 @@ final class CommandProbe {
       exit("child exits with 42", "lock free" + server + " -- sh -c", "exit 42");
       Path running = directory.resolve("running");
       var evicted =
-          inBackground(
-              () ->
-                  exit(
-                      "lock is lost",
-                      "lock lost" + server + " -- sh -c",
-                      "touch \"$0\"; exec sleep 120",
-                      running.toString()));
+          inBackground(() ->
+              exit(
+                  "lock is lost",
+                  "lock lost" + server + " -- sh -c",
+                  "touch \"$0\"; exec sleep 120",
+                  running.toString()));
       Eventually.until(Client.TIMEOUT, "the child process", () -> Files.exists(running));
       locks.evict("lost", locks.status("lost").holder().orElseThrow());
       evicted.get();

@@ -17,10 +17,9 @@ public final class FailingWorker {
     var store = RemoteStore.connect(LibraryClient.options(List.of(arguments)));
     Partitions.on(store, options -> options.leaseTtl(Duration.ofSeconds(2)))
         .of("tenants", List.of("tenant ü"))
-        .run(
-            (partition, hold) -> {
-              throw new IllegalStateException(FAILURE);
-            });
+        .run((partition, hold) -> {
+          throw new IllegalStateException(FAILURE);
+        });
     new CountDownLatch(1).await();
   }
 }

@@ -39,11 +39,10 @@ final class LockTraffic implements AutoCloseable {
       for (Access access : Access.values()) {
         var grants = new AtomicInteger();
         Future<?> task =
-            threads.submit(
-                () -> {
-                  compete(client, access, grants);
-                  return null;
-                });
+            threads.submit(() -> {
+              compete(client, access, grants);
+              return null;
+            });
         workers.add(new Worker(access + " of " + build + " client " + i, grants, task));
       }
     }

@@ -84,12 +84,11 @@ public final class Surface {
     spec.positionalParameters().forEach(each -> add("argument " + name + " " + each.index().min()));
     command
         .getSubcommands()
-        .forEach(
-            (word, subcommand) -> {
-              if (!subcommand.getCommandSpec().usageMessage().hidden()) {
-                addCommand(name + " " + word, subcommand);
-              }
-            });
+        .forEach((word, subcommand) -> {
+          if (!subcommand.getCommandSpec().usageMessage().hidden()) {
+            addCommand(name + " " + word, subcommand);
+          }
+        });
   }
 
   /** Reads the metadata that the starter's build generates from its properties class. */

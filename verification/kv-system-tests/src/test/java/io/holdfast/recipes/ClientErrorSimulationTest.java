@@ -103,10 +103,9 @@ class ClientErrorSimulationTest {
     }
 
     void callMeanwhile(Supplier<CompletionStage<?>> call) {
-      meanwhile(
-          () -> {
-            var unused = call.get();
-          });
+      meanwhile(() -> {
+        var unused = call.get();
+      });
     }
 
     void after(Duration delay, Runnable step) {
@@ -145,44 +144,41 @@ class ClientErrorSimulationTest {
 
   @Test
   void shouldCompleteEveryCallAndLeakNoLockAfterClientErrors() {
-    simulate(
-        world -> {
-          Locks locks = Locks.on(world.store, world.options);
-          var calls = new ArrayList<CompletableFuture<?>>();
-          for (int i = 0; i < 20; i++) {
-            world.meanwhile(
-                () -> useBriefly(world, calls, () -> locks.mutex("m").acquireAsync(WAIT)));
-            world.meanwhile(
-                () -> useBriefly(world, calls, () -> locks.semaphore("s", 1).acquireAsync(WAIT)));
-            world.meanwhile(() -> calls.add(locks.statusAsync("m")));
-          }
+    simulate(world -> {
+      Locks locks = Locks.on(world.store, world.options);
+      var calls = new ArrayList<CompletableFuture<?>>();
+      for (int i = 0; i < 20; i++) {
+        world.meanwhile(() -> useBriefly(world, calls, () -> locks.mutex("m").acquireAsync(WAIT)));
+        world.meanwhile(
+            () -> useBriefly(world, calls, () -> locks.semaphore("s", 1).acquireAsync(WAIT)));
+        world.meanwhile(() -> calls.add(locks.statusAsync("m")));
+      }
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          assertTrue(calls.stream().allMatch(CompletableFuture::isDone), "a call never ended");
-          for (Locks client : List.of(Locks.on(world.healthyStore, world.healthy), locks)) {
-            world.get(world.get(client.mutex("m").acquireAsync(WAIT)).releaseAsync());
-            world.get(world.get(client.semaphore("s", 1).acquireAsync(WAIT)).releaseAsync());
-          }
-        });
+      assertTrue(calls.stream().allMatch(CompletableFuture::isDone), "a call never ended");
+      for (Locks client : List.of(Locks.on(world.healthyStore, world.healthy), locks)) {
+        world.get(world.get(client.mutex("m").acquireAsync(WAIT)).releaseAsync());
+        world.get(world.get(client.semaphore("s", 1).acquireAsync(WAIT)).releaseAsync());
+      }
+    });
   }
 
   @Test
   void shouldRebalancePartitionsEvenlyAfterClientErrors() {
-    simulate(
-        world -> {
-          Worker victim = idleWorker(world.store, world.options, "victim");
-          world.pass(Duration.ofSeconds(5));
-          var other = new AtomicReference<Worker>();
-          world.meanwhile(() -> other.set(idleWorker(world.healthyStore, world.healthy, "other")));
+    simulate(world -> {
+      Worker victim = idleWorker(world.store, world.options, "victim");
+      world.pass(Duration.ofSeconds(5));
+      var other = new AtomicReference<Worker>();
+      world.meanwhile(() -> other.set(idleWorker(world.healthyStore, world.healthy, "other")));
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          assertEquals(List.of(2, 2), List.of(victim.owned().size(), other.get().owned().size()));
-          world.get(victim.closeAsync());
-          world.pass(Duration.ofSeconds(5));
-          assertEquals(4, other.get().owned().size());
-        });
+      assertEquals(List.of(2, 2), List.of(victim.owned().size(), other.get().owned().size()));
+      world.get(victim.closeAsync());
+      world.pass(Duration.ofSeconds(5));
+      assertEquals(4, other.get().owned().size());
+    });
   }
 
   private static Worker idleWorker(KeyValueStore store, LocksOptions options, String id) {
@@ -228,65 +224,63 @@ class ClientErrorSimulationTest {
 
   @Test
   void shouldReportLockOwnershipCorrectlyAfterClientErrors() {
-    simulate(
-        world -> {
-          Locks locks = Locks.on(world.store, world.options);
-          Hold held = world.get(locks.mutex("m").acquireAsync(WAIT));
-          var losses = new AtomicInteger();
-          held.onLost(reason -> losses.incrementAndGet());
-          var holder = new AtomicReference<>("");
-          locks.observe(
-              "m",
-              new HolderObserver() {
-                @Override
-                public void onHolder(LockStatus.Holder now) {
-                  holder.set(now.owner());
-                }
+    simulate(world -> {
+      Locks locks = Locks.on(world.store, world.options);
+      Hold held = world.get(locks.mutex("m").acquireAsync(WAIT));
+      var losses = new AtomicInteger();
+      held.onLost(reason -> losses.incrementAndGet());
+      var holder = new AtomicReference<>("");
+      locks.observe(
+          "m",
+          new HolderObserver() {
+            @Override
+            public void onHolder(LockStatus.Holder now) {
+              holder.set(now.owner());
+            }
 
-                @Override
-                public void onFree() {
-                  holder.set("");
-                }
-              });
-          var rival = Locks.on(world.healthyStore, world.healthy).mutex("m");
-          var next = rival.acquireAsync(Duration.ofHours(1));
-          world.pass(Duration.ofSeconds(1));
+            @Override
+            public void onFree() {
+              holder.set("");
+            }
+          });
+      var rival = Locks.on(world.healthyStore, world.healthy).mutex("m");
+      var next = rival.acquireAsync(Duration.ofHours(1));
+      world.pass(Duration.ofSeconds(1));
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          assertEquals(!held.held(), next.isDone());
-          assertEquals(held.held() ? 0 : 1, losses.get());
-          assertEquals(held.held() ? "victim" : "healthy", holder.get());
-        });
+      assertEquals(!held.held(), next.isDone());
+      assertEquals(held.held() ? 0 : 1, losses.get());
+      assertEquals(held.held() ? "victim" : "healthy", holder.get());
+    });
   }
 
   @Test
   void shouldStopADeposedLeaderAndCampaignAgain() {
-    simulate(
-        world -> {
-          var working = new AtomicBoolean();
-          var candidacy =
-              Elections.on(world.store, world.options)
-                  .election("e")
-                  .startCandidacy(Bytes.EMPTY, new Work(working));
-          world.pass(Duration.ofSeconds(1));
-          var rival =
-              Elections.on(world.healthyStore, world.healthy)
-                  .election("e")
-                  .startCandidacy(Bytes.EMPTY, new Work(new AtomicBoolean()));
-          if (world.random.nextBoolean()) {
-            world.callMeanwhile(candidacy::resignAsync);
-            world.callMeanwhile(rival::resignAsync);
-          }
+    simulate(world -> {
+      var working = new AtomicBoolean();
+      var candidacy =
+          Elections.on(world.store, world.options)
+              .election("e")
+              .startCandidacy(Bytes.EMPTY, new Work(working));
+      world.pass(Duration.ofSeconds(1));
+      var rival =
+          Elections.on(world.healthyStore, world.healthy)
+              .election("e")
+              .startCandidacy(Bytes.EMPTY, new Work(new AtomicBoolean()));
+      if (world.random.nextBoolean()) {
+        world.callMeanwhile(candidacy::resignAsync);
+        world.callMeanwhile(rival::resignAsync);
+      }
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          assertEquals(rival.term().isEmpty(), working.get());
-          assertEquals(working.get(), candidacy.state() instanceof CandidacyState.Leading);
-          world.get(rival.closeAsync());
-          world.pass(WAIT);
-          assertTrue(working.get(), "it does not lead again");
-        });
+      assertEquals(rival.term().isEmpty(), working.get());
+      assertEquals(working.get(), candidacy.state() instanceof CandidacyState.Leading);
+      world.get(rival.closeAsync());
+      world.pass(WAIT);
+      assertTrue(working.get(), "it does not lead again");
+    });
   }
 
   private record Work(AtomicBoolean working) implements TermListener {
@@ -303,23 +297,22 @@ class ClientErrorSimulationTest {
 
   @Test
   void shouldRestoreGroupMembershipAndObserversAfterClientErrors() {
-    simulate(
-        world -> {
-          Group group = Leases.on(world.store, world.options).group("g");
-          Group healthy = Leases.on(world.healthyStore, world.healthy).group("g");
-          var known = new HashSet<Group.Member>();
-          group.observe(new Roster(known));
-          var own = world.get(group.joinAsync(Bytes.EMPTY));
-          var leaving = world.get(healthy.joinAsync(Bytes.EMPTY));
-          world.callMeanwhile(leaving::leaveAsync);
-          world.callMeanwhile(() -> healthy.joinAsync(Bytes.EMPTY));
+    simulate(world -> {
+      Group group = Leases.on(world.store, world.options).group("g");
+      Group healthy = Leases.on(world.healthyStore, world.healthy).group("g");
+      var known = new HashSet<Group.Member>();
+      group.observe(new Roster(known));
+      var own = world.get(group.joinAsync(Bytes.EMPTY));
+      var leaving = world.get(healthy.joinAsync(Bytes.EMPTY));
+      world.callMeanwhile(leaving::leaveAsync);
+      world.callMeanwhile(() -> healthy.joinAsync(Bytes.EMPTY));
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          var members = Set.copyOf(world.get(healthy.membersAsync()));
-          assertTrue(members.contains(own.member()), "it has not rejoined");
-          assertEquals(members, known);
-        });
+      var members = Set.copyOf(world.get(healthy.membersAsync()));
+      assertTrue(members.contains(own.member()), "it has not rejoined");
+      assertEquals(members, known);
+    });
   }
 
   private record Roster(Set<Group.Member> members) implements Group.Observer {
@@ -336,50 +329,47 @@ class ClientErrorSimulationTest {
 
   @Test
   void shouldDeliverTheLatestConfigurationAfterClientErrors() {
-    simulate(
-        world -> {
-          var bucket = world.get(world.healthyStore.createBucketAsync(BucketConfig.of("c")));
-          var view =
-              ConfigView.on(
-                  world.get(world.store.bucketAsync("c")), ConfigOptions.on(world.scheduler));
-          var value = view.value("n", 0);
-          var notified = new AtomicInteger();
-          view.onChange("n", diff -> notified.set(value.get()));
-          world.get(view.readyAsync(WAIT));
-          var written = new AtomicInteger();
-          Supplier<CompletionStage<?>> write =
-              () ->
-                  bucket.putAsync(
-                      "n", Bytes.utf8("" + written.incrementAndGet()), WriteOptions.DEFAULT);
-          for (int i = 0; i < 20; i++) {
-            world.callMeanwhile(write);
-          }
+    simulate(world -> {
+      var bucket = world.get(world.healthyStore.createBucketAsync(BucketConfig.of("c")));
+      var view =
+          ConfigView.on(world.get(world.store.bucketAsync("c")), ConfigOptions.on(world.scheduler));
+      var value = view.value("n", 0);
+      var notified = new AtomicInteger();
+      view.onChange("n", diff -> notified.set(value.get()));
+      world.get(view.readyAsync(WAIT));
+      var written = new AtomicInteger();
+      Supplier<CompletionStage<?>> write =
+          () ->
+              bucket.putAsync(
+                  "n", Bytes.utf8("" + written.incrementAndGet()), WriteOptions.DEFAULT);
+      for (int i = 0; i < 20; i++) {
+        world.callMeanwhile(write);
+      }
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          assertEquals(written.get(), value.get());
-          assertEquals(ConfigView.State.CURRENT, view.state());
-          assertTrue(view.age().orElseThrow().compareTo(WAIT) < 0, "it has stopped checking");
-          world.get(write.get());
-          world.pass(Duration.ofSeconds(1));
-          assertEquals(written.get(), notified.get());
-        });
+      assertEquals(written.get(), value.get());
+      assertEquals(ConfigView.State.CURRENT, view.state());
+      assertTrue(view.age().orElseThrow().compareTo(WAIT) < 0, "it has stopped checking");
+      world.get(write.get());
+      world.pass(Duration.ofSeconds(1));
+      assertEquals(written.get(), notified.get());
+    });
   }
 
   @Test
   void shouldContinueRunningJobs() {
-    simulate(
-        world -> {
-          var runs = new AtomicInteger();
-          Jobs.on(world.store, world.options)
-              .start(Job.every("j", Duration.ofSeconds(2), run -> runs.incrementAndGet()));
-          world.pass(Duration.ofSeconds(3));
+    simulate(world -> {
+      var runs = new AtomicInteger();
+      Jobs.on(world.store, world.options)
+          .start(Job.every("j", Duration.ofSeconds(2), run -> runs.incrementAndGet()));
+      world.pass(Duration.ofSeconds(3));
 
-          world.sufferAndRecover();
+      world.sufferAndRecover();
 
-          runs.set(0);
-          world.pass(Duration.ofSeconds(5));
-          assertTrue(runs.get() > 0, "the job has stopped");
-        });
+      runs.set(0);
+      world.pass(Duration.ofSeconds(5));
+      assertTrue(runs.get() > 0, "the job has stopped");
+    });
   }
 }

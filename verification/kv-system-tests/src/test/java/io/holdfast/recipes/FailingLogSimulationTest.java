@@ -256,12 +256,11 @@ class FailingLogSimulationTest {
           var unused =
               Partitions.on(world.victim.store(), world.options(world.victim))
                   .of("set", List.of("a"))
-                  .repeat(
-                      (partition, hold) -> {
-                        calls.incrementAndGet();
-                        world.failOnce();
-                        return false;
-                      });
+                  .repeat((partition, hold) -> {
+                    calls.incrementAndGet();
+                    world.failOnce();
+                    return false;
+                  });
           world.requireProgress(calls);
         });
   }

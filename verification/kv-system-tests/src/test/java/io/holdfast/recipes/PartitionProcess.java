@@ -46,38 +46,33 @@ final class PartitionProcess {
       throws InterruptedException {
     switch (work) {
       case POLL ->
-          set.repeat(
-              (tenant, hold) -> {
-                called(tenant, hold);
-                System.out.println("polled " + tenant);
-                Thread.sleep(100);
-                return true;
-              });
+          set.repeat((tenant, hold) -> {
+            called(tenant, hold);
+            System.out.println("polled " + tenant);
+            Thread.sleep(100);
+            return true;
+          });
       case RELAY -> {
         var outbox = store.openOrCreateBucket(BucketConfig.of("outbox"));
-        set.repeat(
-            (tenant, hold) -> {
-              called(tenant, hold);
-              long next =
-                  outbox.get(tenant).map(at -> Long.parseLong(at.value().utf8())).orElse(0L);
-              System.out.println("sent " + tenant + "/" + next);
-              Thread.sleep(250);
-              outbox.put(tenant, Long.toString(next + 1));
-              return true;
-            });
+        set.repeat((tenant, hold) -> {
+          called(tenant, hold);
+          long next = outbox.get(tenant).map(at -> Long.parseLong(at.value().utf8())).orElse(0L);
+          System.out.println("sent " + tenant + "/" + next);
+          Thread.sleep(250);
+          outbox.put(tenant, Long.toString(next + 1));
+          return true;
+        });
       }
       case IDLE ->
-          set.repeat(
-              (tenant, hold) -> {
-                called(tenant, hold);
-                return false;
-              });
+          set.repeat((tenant, hold) -> {
+            called(tenant, hold);
+            return false;
+          });
       case BLOCK ->
-          set.run(
-              (tenant, hold) -> {
-                called(tenant, hold);
-                new CountDownLatch(1).await();
-              });
+          set.run((tenant, hold) -> {
+            called(tenant, hold);
+            new CountDownLatch(1).await();
+          });
     }
   }
 

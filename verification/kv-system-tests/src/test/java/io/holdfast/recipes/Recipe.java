@@ -170,11 +170,10 @@ enum Recipe {
       var set =
           client.open(Partitions.on(client.store, client.options)).of(client.name, List.of("a"));
       client.open(
-          set.run(
-              (partition, hold) -> {
-                owned.complete(hold);
-                new CountDownLatch(1).await();
-              }));
+          set.run((partition, hold) -> {
+            owned.complete(hold);
+            new CountDownLatch(1).await();
+          }));
       return Eventually.within(LONG, owned)::held;
     }
   },

@@ -235,13 +235,12 @@ class RecipePairsTest {
       clients.add(client);
       starting.put(
           recipe,
-          threads.submit(
-              () -> {
-                BooleanSupplier held = recipe.start(client);
-                started.accept(recipe);
-                assertTrue(held.equals(Recipe.NOTHING) || held.getAsBoolean(), "not held");
-                return held;
-              }));
+          threads.submit(() -> {
+            BooleanSupplier held = recipe.start(client);
+            started.accept(recipe);
+            assertTrue(held.equals(Recipe.NOTHING) || held.getAsBoolean(), "not held");
+            return held;
+          }));
     }
     var holders = new EnumMap<Recipe, BooleanSupplier>(Recipe.class);
     for (var each : starting.entrySet()) {

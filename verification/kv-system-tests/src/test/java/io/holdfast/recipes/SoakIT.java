@@ -228,12 +228,11 @@ class SoakIT {
 
   private List<String> compare(Map<String, Footprint> early, Map<String, Footprint> late) {
     var found = new ArrayList<>(failures);
-    early.forEach(
-        (process, before) -> {
-          Footprint after = late.get(process);
-          System.out.printf("%s: early %s; late %s%n", process, before, after);
-          after.growthSince(before).forEach(what -> found.add(process + " grew in " + what));
-        });
+    early.forEach((process, before) -> {
+      Footprint after = late.get(process);
+      System.out.printf("%s: early %s; late %s%n", process, before, after);
+      after.growthSince(before).forEach(what -> found.add(process + " grew in " + what));
+    });
     int compactions = firstIndexes.size() - 1;
     System.out.printf(
         "%d steps in %s; n1 compacted its log %d times; its directory peaked at %d MiB early and %d MiB late%n",

@@ -150,11 +150,10 @@ final class SoakLoad implements AutoCloseable {
     var worker =
         partitions
             .of("set", List.of(name))
-            .run(
-                (partition, hold) -> {
-                  owned.complete(partition);
-                  new CountDownLatch(1).await();
-                });
+            .run((partition, hold) -> {
+              owned.complete(partition);
+              new CountDownLatch(1).await();
+            });
     assertEquals(name, Eventually.within(LONG, owned));
     return worker;
   }

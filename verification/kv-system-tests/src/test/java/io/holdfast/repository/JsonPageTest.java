@@ -131,16 +131,15 @@ class JsonPageTest {
     assertEquals("node-1", last().get("node"), "its name");
 
     assertEquals(new TreeSet<>(documented.keySet()), new TreeSet<>(printed.keySet()));
-    documented.forEach(
-        (command, fields) -> {
-          var seen = new HashSet<>(printed.get(command));
-          var expected = new HashSet<>(fields);
-          if (expected.containsAll(VALUES)) {
-            assertTrue(seen.removeAll(VALUES), command + " printed no value");
-            expected.removeAll(VALUES);
-          }
-          assertEquals(new TreeSet<>(expected), new TreeSet<>(seen), command);
-        });
+    documented.forEach((command, fields) -> {
+      var seen = new HashSet<>(printed.get(command));
+      var expected = new HashSet<>(fields);
+      if (expected.containsAll(VALUES)) {
+        assertTrue(seen.removeAll(VALUES), command + " printed no value");
+        expected.removeAll(VALUES);
+      }
+      assertEquals(new TreeSet<>(expected), new TreeSet<>(seen), command);
+    });
   }
 
   /** On a lock whose holder waits for itself. */
@@ -218,9 +217,8 @@ class JsonPageTest {
     printed.put("config drop", on(url, "config", "drop", "app"));
     out.reset();
     var watch =
-        CompletableFuture.supplyAsync(
-            () ->
-                InProcessCli.run("config", "watch", "app", "--count", "1", "--json", "--url", url));
+        CompletableFuture.supplyAsync(() ->
+            InProcessCli.run("config", "watch", "app", "--count", "1", "--json", "--url", url));
     for (long i = 0; !watch.isDone(); i++) { // It shows only changes made after it has started.
       bucket.put("limits.parallel", Bytes.utf8(Long.toString(i)));
     }

@@ -54,13 +54,12 @@ class MetersPageTest {
     var listed = new TreeMap<String, String>();
     ROW.matcher(Files.readString(Path.of("../..", "docs/reference/meters.md")))
         .results()
-        .forEach(
-            row -> {
-              var tags = new TreeSet<String>();
-              TAG.matcher(row.group(4)).results().forEach(tag -> tags.add(tag.group(1)));
-              String unit = row.group(3) == null ? "" : row.group(3);
-              listed.put(row.group(1), described(row.group(2), unit, tags.toString()));
-            });
+        .forEach(row -> {
+          var tags = new TreeSet<String>();
+          TAG.matcher(row.group(4)).results().forEach(tag -> tags.add(tag.group(1)));
+          String unit = row.group(3) == null ? "" : row.group(3);
+          listed.put(row.group(1), described(row.group(2), unit, tags.toString()));
+        });
 
     assertEquals(asLines(registered()), asLines(listed));
   }

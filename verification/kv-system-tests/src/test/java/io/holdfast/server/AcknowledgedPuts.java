@@ -96,11 +96,10 @@ final class AcknowledgedPuts {
   void check(Bucket bucket) throws InterruptedException {
     Map<String, Entry> found = new TreeMap<>();
     bucket.entries().items().forEach(entry -> found.put(entry.key(), entry));
-    acknowledged.forEach(
-        (key, revision) -> {
-          Entry entry = found.get(key);
-          assertEquals(revision, entry == null ? null : entry.revision(), "revision of " + key);
-        });
+    acknowledged.forEach((key, revision) -> {
+      Entry entry = found.get(key);
+      assertEquals(revision, entry == null ? null : entry.revision(), "revision of " + key);
+    });
     found.values().forEach(entry -> assertEquals(value(entry.key()), entry.value(), entry.key()));
   }
 

@@ -114,12 +114,11 @@ class ServerConfigIT {
             .userInfo(user, password)
             .connectionTimeout(Duration.ofSeconds(20))
             .maxReconnects(0)
-            .connectionListener(
-                (connection, event) -> {
-                  if (connection.getStatus() == Connection.Status.CLOSED) {
-                    lost.countDown();
-                  }
-                })
+            .connectionListener((connection, event) -> {
+              if (connection.getStatus() == Connection.Status.CLOSED) {
+                lost.countDown();
+              }
+            })
             .build());
   }
 

@@ -104,25 +104,22 @@ class ServerCrashIT {
     String key = "k" + puts.incrementAndGet();
     bucket
         .putAsync(key, Bytes.utf8("value of " + key), WriteOptions.DEFAULT)
-        .whenComplete(
-            (revision, failure) -> {
-              if (failure == null) {
-                acknowledged.put(key, revision);
-                acks.countDown();
-                putNext(bucket, stopped, acks);
-              }
-            });
+        .whenComplete((revision, failure) -> {
+          if (failure == null) {
+            acknowledged.put(key, revision);
+            acks.countDown();
+            putNext(bucket, stopped, acks);
+          }
+        });
   }
 
   private void checkAcknowledged(Bucket bucket) throws InterruptedException {
     Map<String, Entry> found = new ConcurrentHashMap<>();
     bucket.entries().items().forEach(entry -> found.put(entry.key(), entry));
-    acknowledged.forEach(
-        (key, revision) -> {
-          var entry = Optional.ofNullable(found.get(key));
-          assertEquals(Optional.of(revision), entry.map(Entry::revision), "revision of " + key);
-          assertEquals(
-              Bytes.utf8("value of " + key), entry.orElseThrow().value(), "value of " + key);
-        });
+    acknowledged.forEach((key, revision) -> {
+      var entry = Optional.ofNullable(found.get(key));
+      assertEquals(Optional.of(revision), entry.map(Entry::revision), "revision of " + key);
+      assertEquals(Bytes.utf8("value of " + key), entry.orElseThrow().value(), "value of " + key);
+    });
   }
 }

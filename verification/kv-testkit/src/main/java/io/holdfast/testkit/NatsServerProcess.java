@@ -65,10 +65,9 @@ public final class NatsServerProcess implements AutoCloseable {
   private static NatsServerProcess startOrSkip(String... how) throws IOException {
     Path binary =
         binary()
-            .orElseGet(
-                () ->
-                    Assumptions.abort(
-                        "no nats-server on the PATH: install it or set -Dholdfast.nats-server"));
+            .orElseGet(() ->
+                Assumptions.abort(
+                    "no nats-server on the PATH: install it or set -Dholdfast.nats-server"));
     return start(binary, how);
   }
 

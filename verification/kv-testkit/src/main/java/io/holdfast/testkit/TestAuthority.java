@@ -110,22 +110,20 @@ public final class TestAuthority {
   }
 
   private void writeCertificates(String alias, Choice choice) {
-    withStore(
-        keys -> {
-          var pem = new StringBuilder();
-          for (Certificate each : choice.of(List.of(keys.getCertificateChain(alias)))) {
-            pem.append(pem("CERTIFICATE", each.getEncoded()));
-          }
-          Files.writeString(certificateOf(alias), pem);
-        });
+    withStore(keys -> {
+      var pem = new StringBuilder();
+      for (Certificate each : choice.of(List.of(keys.getCertificateChain(alias)))) {
+        pem.append(pem("CERTIFICATE", each.getEncoded()));
+      }
+      Files.writeString(certificateOf(alias), pem);
+    });
   }
 
   private void writeKey(String alias) {
-    withStore(
-        keys ->
-            Files.writeString(
-                keyOf(alias),
-                pem("PRIVATE KEY", keys.getKey(alias, PASSWORD.toCharArray()).getEncoded())));
+    withStore(keys ->
+        Files.writeString(
+            keyOf(alias),
+            pem("PRIVATE KEY", keys.getKey(alias, PASSWORD.toCharArray()).getEncoded())));
   }
 
   private interface StoreWork {

@@ -85,11 +85,10 @@ enum Access {
           Mono.fromRunnable(() -> Bank.SQL.update(update))
               .then(Mono.fromRunnable(() -> Bank.SQL.update(record)));
       case JPA ->
-          Mono.fromRunnable(
-              () -> {
-                Bank.ENTITIES.find(Account.class, account).balance = balance;
-                Bank.SQL.update(record);
-              });
+          Mono.fromRunnable(() -> {
+            Bank.ENTITIES.find(Account.class, account).balance = balance;
+            Bank.SQL.update(record);
+          });
       case R2DBC -> Bank.REACTIVE_SQL.sql(update).then().then(Bank.REACTIVE_SQL.sql(record).then());
     };
   }
@@ -100,22 +99,20 @@ enum Access {
   }
 
   Mono<Void> pause(Duration time) {
-    return Mono.defer(
-        () ->
-            await(
-                new CompletableFuture<Void>()
-                    .completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS)));
+    return Mono.defer(() ->
+        await(
+            new CompletableFuture<Void>()
+                .completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /** A blocking wait ignores interrupts, as a socket read does. */
   Mono<Void> await(CompletableFuture<Void> event) {
     return this == R2DBC
         ? Mono.fromFuture(event, true).publishOn(Schedulers.boundedElastic())
-        : Mono.fromRunnable(
-            () -> {
-              event.join();
-              Thread.interrupted();
-            });
+        : Mono.fromRunnable(() -> {
+          event.join();
+          Thread.interrupted();
+        });
   }
 
   /** Runs a step once the transaction's commit has begun. */
@@ -123,25 +120,23 @@ enum Access {
     if (this == R2DBC) {
       return org.springframework.transaction.reactive.TransactionSynchronizationManager
           .forCurrentTransaction()
-          .doOnNext(
-              manager ->
-                  manager.registerSynchronization(
-                      new org.springframework.transaction.reactive.TransactionSynchronization() {
-                        @Override
-                        public Mono<Void> beforeCommit(boolean readOnly) {
-                          return step;
-                        }
-                      }))
+          .doOnNext(manager ->
+              manager.registerSynchronization(
+                  new org.springframework.transaction.reactive.TransactionSynchronization() {
+                    @Override
+                    public Mono<Void> beforeCommit(boolean readOnly) {
+                      return step;
+                    }
+                  }))
           .then();
     }
-    return Mono.fromRunnable(
-        () ->
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public void beforeCommit(boolean readOnly) {
-                    step.block();
-                  }
-                }));
+    return Mono.fromRunnable(() ->
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void beforeCommit(boolean readOnly) {
+                step.block();
+              }
+            }));
   }
 }

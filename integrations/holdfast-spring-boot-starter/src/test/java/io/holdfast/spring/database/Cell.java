@@ -140,15 +140,13 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
                   },
                   annotated);
       case STAGE ->
-          Mono.fromFuture(
-              () ->
-                  methods.lockedStage(
-                      name(),
-                      () -> {
-                        Hold hold = CurrentToken.hold();
-                        return CompletableFuture.runAsync(
-                            () -> explicit.apply(hold).block(), THREADS);
-                      }));
+          Mono.fromFuture(() ->
+              methods.lockedStage(
+                  name(),
+                  () -> {
+                    Hold hold = CurrentToken.hold();
+                    return CompletableFuture.runAsync(() -> explicit.apply(hold).block(), THREADS);
+                  }));
       case MONO ->
           access != Access.R2DBC
               ? REACTIVE.locked(

@@ -46,16 +46,15 @@ class DirectLockTest {
   }
 
   private static void in(TransactionTemplate transactions, Executable work) {
-    transactions.executeWithoutResult(
-        status -> {
-          try {
-            work.execute();
-          } catch (RuntimeException | Error e) {
-            throw e;
-          } catch (Throwable e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    transactions.executeWithoutResult(status -> {
+      try {
+        work.execute();
+      } catch (RuntimeException | Error e) {
+        throw e;
+      } catch (Throwable e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   private static void in(PlatformTransactionManager manager, Executable work) {

@@ -210,13 +210,12 @@ class EntityTest {
   @Test
   void shouldAllowAChangeAfterTheSameTransactionHasUpdatedTheRow() {
     assumeFalse(Bank.MYSQL, "the snapshot is refused");
-    METHODS.transaction(
-        () -> {
-          Account loaded = account();
-          Bank.SQL.update("UPDATE account SET fee = 2 WHERE id = ?", name);
-          loaded.fee = new BigDecimal("2.00");
-          METHODS.lockedTransaction(name, () -> loaded.balance++);
-        });
+    METHODS.transaction(() -> {
+      Account loaded = account();
+      Bank.SQL.update("UPDATE account SET fee = 2 WHERE id = ?", name);
+      loaded.fee = new BigDecimal("2.00");
+      METHODS.lockedTransaction(name, () -> loaded.balance++);
+    });
 
     assertEquals(1, Bank.balance(name));
   }
@@ -244,13 +243,12 @@ class EntityTest {
   @Test
   void shouldAllowChangingACurrentEntityWhoseValuesWereRounded() {
     Bank.open("parent");
-    METHODS.transaction(
-        () -> {
-          account().opened = Instant.parse("2026-01-01T00:00:00.123456789Z");
-          account().fee = new BigDecimal("11.8881");
-          account().address = new Account.Address("Graz");
-          account().parent = entities.find(Account.class, "parent");
-        });
+    METHODS.transaction(() -> {
+      account().opened = Instant.parse("2026-01-01T00:00:00.123456789Z");
+      account().fee = new BigDecimal("11.8881");
+      account().address = new Account.Address("Graz");
+      account().parent = entities.find(Account.class, "parent");
+    });
     METHODS.fencedTransaction(name, () -> account().balance++);
     METHODS.fencedTransaction(name, () -> account().balance++);
     assertEquals(2, Bank.balance(name));

@@ -215,12 +215,11 @@ class FenceTest {
                         "UPDATE account SET balance = balance + 1 WHERE id = 'atomic'"));
     var committed = new TransactionTemplate(Managers.JDBC);
     committed.setIsolationLevel(Connection.TRANSACTION_READ_COMMITTED);
-    committed.executeWithoutResult(
-        status -> {
-          assertEquals(0, Bank.balance("atomic"));
-          CompletableFuture.runAsync(add).join();
-          add.run();
-        });
+    committed.executeWithoutResult(status -> {
+      assertEquals(0, Bank.balance("atomic"));
+      CompletableFuture.runAsync(add).join();
+      add.run();
+    });
     assertEquals(2, Bank.balance("atomic"));
   }
 
@@ -287,11 +286,10 @@ class FenceTest {
 
   @Test
   void shouldNotKeepALockForASuspendedTransaction() {
-    METHODS.transaction(
-        () -> {
-          METHODS.newTransaction(() -> METHODS.lockedTransaction("item", () -> {}));
-          assertTrue(Bank.LOCKS.holderAsync("item").join().isEmpty());
-        });
+    METHODS.transaction(() -> {
+      METHODS.newTransaction(() -> METHODS.lockedTransaction("item", () -> {}));
+      assertTrue(Bank.LOCKS.holderAsync("item").join().isEmpty());
+    });
   }
 
   private static boolean isHeld(String lock) {
@@ -300,11 +298,10 @@ class FenceTest {
 
   @Test
   void shouldNotKeepALockForATransactionThatTheMethodSuspends() {
-    METHODS.transaction(
-        () -> {
-          METHODS.fencedNewTransaction("own-new", () -> {});
-          assertFalse(isHeld("own-new"));
-        });
+    METHODS.transaction(() -> {
+      METHODS.fencedNewTransaction("own-new", () -> {});
+      assertFalse(isHeld("own-new"));
+    });
   }
 
   @Test
@@ -328,14 +325,13 @@ class FenceTest {
     var listener = new TransactionTemplate(Managers.bean(subclass));
     Scenario.CURRENT.set(new Scenario(Shape.ALL.get(0), Scenario.Annotation.NONE));
     try {
-      listener.executeWithoutResult(
-          status -> {
-            METHODS.lockedTransaction("batch", () -> {});
-            METHODS.locked("batch", () -> {});
-            assertTrue(isHeld("batch"));
-            METHODS.locked("next", () -> assertFalse(isHeld("batch")));
-            assertTrue(isHeld("next"));
-          });
+      listener.executeWithoutResult(status -> {
+        METHODS.lockedTransaction("batch", () -> {});
+        METHODS.locked("batch", () -> {});
+        assertTrue(isHeld("batch"));
+        METHODS.locked("next", () -> assertFalse(isHeld("batch")));
+        assertTrue(isHeld("next"));
+      });
       assertFalse(isHeld("next"));
     } finally {
       Scenario.CURRENT.remove();

@@ -50,11 +50,10 @@ class LazyFenceTest {
   }
 
   private void fenced(TransactionTemplate template, Runnable work) {
-    template.executeWithoutResult(
-        status -> {
-          CurrentTransaction.fence();
-          work.run();
-        });
+    template.executeWithoutResult(status -> {
+      CurrentTransaction.fence();
+      work.run();
+    });
   }
 
   private void locked(Runnable work) {

@@ -113,11 +113,10 @@ class LostUpdateTest {
       }
       // Cancelling does not stop blocking work, and its late write might not be seen below.
       Mono<Void> alone =
-          Mono.fromRunnable(
-              () ->
-                  assertTrue(
-                      !leaves || access == Access.R2DBC || written.isDone(),
-                      "the first call still runs"));
+          Mono.fromRunnable(() ->
+              assertTrue(
+                  !leaves || access == Access.R2DBC || written.isDone(),
+                  "the first call still runs"));
       calls.add(start(cell, alone.then(access.increment(cell.name(), caller))));
     }
     check(cell, calls);
@@ -146,13 +145,12 @@ class LostUpdateTest {
     // Cancelling must not interrupt the thread that subscribes.
     var result = new CompletableFuture<Void>();
     Schedulers.boundedElastic()
-        .schedule(
-            () -> {
-              var subscription =
-                  cell.call(work)
-                      .subscribe(null, result::completeExceptionally, () -> result.complete(null));
-              var unused = result.whenComplete((value, error) -> subscription.dispose());
-            });
+        .schedule(() -> {
+          var subscription =
+              cell.call(work)
+                  .subscribe(null, result::completeExceptionally, () -> result.complete(null));
+          var unused = result.whenComplete((value, error) -> subscription.dispose());
+        });
     return result;
   }
 

@@ -32,23 +32,22 @@ class MapperCacheTest {
     var transactions = new TransactionTemplate(Managers.JDBC);
     transactions.setIsolationLevel(Connection.TRANSACTION_READ_COMMITTED);
 
-    transactions.executeWithoutResult(
-        status -> {
-          assertEquals(0, accounts.balance(name));
-          CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
-          assertEquals(0, accounts.balance(name), "the cache answers");
-          Runnable read = () -> assertEquals(1, accounts.balance(name));
-          if (annotated) {
-            Access.JDBC.methods().lockedTransaction(name, read);
-          } else {
-            var lock = Bank.LOCKS.mutex(name).asLock();
-            lock.lock();
-            try {
-              read.run();
-            } finally {
-              lock.unlock();
-            }
-          }
-        });
+    transactions.executeWithoutResult(status -> {
+      assertEquals(0, accounts.balance(name));
+      CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
+      assertEquals(0, accounts.balance(name), "the cache answers");
+      Runnable read = () -> assertEquals(1, accounts.balance(name));
+      if (annotated) {
+        Access.JDBC.methods().lockedTransaction(name, read);
+      } else {
+        var lock = Bank.LOCKS.mutex(name).asLock();
+        lock.lock();
+        try {
+          read.run();
+        } finally {
+          lock.unlock();
+        }
+      }
+    });
   }
 }

@@ -84,9 +84,8 @@ class ReactiveTest {
     Bank.open("branches");
     Mono<Void> calls =
         Flux.range(0, 20)
-            .flatMap(
-                caller ->
-                    REACTIVE.fencedTransaction("branches", R2DBC.increment("branches", caller)))
+            .flatMap(caller ->
+                REACTIVE.fencedTransaction("branches", R2DBC.increment("branches", caller)))
             .then();
 
     R2DBC.transaction(calls).block();
@@ -134,11 +133,10 @@ class ReactiveTest {
   void shouldFenceEveryAttemptOfARetry() {
     var attempts = new AtomicInteger();
     Mono<Void> work =
-        Mono.defer(
-            () ->
-                attempts.incrementAndGet() < 3
-                    ? Mono.error(new IllegalStateException("fails on purpose"))
-                    : Mono.empty());
+        Mono.defer(() ->
+            attempts.incrementAndGet() < 3
+                ? Mono.error(new IllegalStateException("fails on purpose"))
+                : Mono.empty());
 
     REACTIVE.retried("retried", work).block();
 

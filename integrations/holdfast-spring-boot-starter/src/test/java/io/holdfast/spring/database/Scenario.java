@@ -79,16 +79,15 @@ final class Scenario {
     Managers.SECOND_SQL.update("INSERT INTO account VALUES (?, 0)", name);
     Access.JPA
         .methods()
-        .transaction(
-            () -> {
-              Bank.open(name);
-              Basket.insert(name, name);
-              for (Customer customer : List.of(new Guest(), new Subscriber())) {
-                customer.id = name;
-                customer.account = Bank.ENTITIES.getReference(Account.class, name);
-                Bank.ENTITIES.persist(customer);
-              }
-            });
+        .transaction(() -> {
+          Bank.open(name);
+          Basket.insert(name, name);
+          for (Customer customer : List.of(new Guest(), new Subscriber())) {
+            customer.id = name;
+            customer.account = Bank.ENTITIES.getReference(Account.class, name);
+            Bank.ENTITIES.persist(customer);
+          }
+        });
   }
 
   static void note(String event) {
@@ -233,14 +232,13 @@ final class Scenario {
   /** Runs work in a transactional event listener, after a transaction that reaches that phase. */
   void listener(PlatformTransactionManager manager, TransactionPhase phase, Runnable work) {
     new TransactionTemplate(manager)
-        .executeWithoutResult(
-            status -> {
-              TransactionalApplicationListener.<Runnable>forPayload(phase, Runnable::run)
-                  .onApplicationEvent(new PayloadApplicationEvent<>(this, work));
-              if (phase == TransactionPhase.AFTER_ROLLBACK) {
-                status.setRollbackOnly();
-              }
-            });
+        .executeWithoutResult(status -> {
+          TransactionalApplicationListener.<Runnable>forPayload(phase, Runnable::run)
+              .onApplicationEvent(new PayloadApplicationEvent<>(this, work));
+          if (phase == TransactionPhase.AFTER_ROLLBACK) {
+            status.setRollbackOnly();
+          }
+        });
   }
 
   void openInView(Runnable work) {

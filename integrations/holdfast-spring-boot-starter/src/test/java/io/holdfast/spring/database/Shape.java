@@ -243,12 +243,11 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     add(
         "two locks, entity loaded between them",
         s ->
-            s.openInView(
-                () -> {
-                  s.otherMethod(JPA, REQUIRED);
-                  s.basket();
-                  s.method(JPA, () -> s.basket().items++);
-                }));
+            s.openInView(() -> {
+              s.otherMethod(JPA, REQUIRED);
+              s.basket();
+              s.method(JPA, () -> s.basket().items++);
+            }));
     add(
         "JDBC's REQUIRES_NEW, writing through the caller's JPA",
         s -> s.in(JPA, () -> s.method(JDBC, REQUIRES_NEW, () -> s.guest().points++)),
@@ -289,16 +288,15 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     add(
         kind + ", open-in-view",
         s ->
-            s.openInView(
-                () -> {
-                  Basket basket = load.apply(s);
-                  s.method(
-                      JPA,
-                      () -> {
-                        change.accept(basket);
-                        s.guest().points++;
-                      });
-                }));
+            s.openInView(() -> {
+              Basket basket = load.apply(s);
+              s.method(
+                  JPA,
+                  () -> {
+                    change.accept(basket);
+                    s.guest().points++;
+                  });
+            }));
   }
 
   private static void workAroundTheMethod() {
@@ -358,11 +356,10 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
     add(
         kind + " field, open-in-view",
         s ->
-            s.openInView(
-                () -> {
-                  var unused = traits.length == 0 ? s.guest() : s.subscriber();
-                  s.method(JPA, () -> increment.accept(s));
-                }),
+            s.openInView(() -> {
+              var unused = traits.length == 0 ? s.guest() : s.subscriber();
+              s.method(JPA, () -> increment.accept(s));
+            }),
         traits);
   }
 }

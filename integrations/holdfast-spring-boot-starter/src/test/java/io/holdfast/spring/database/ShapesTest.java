@@ -49,11 +49,10 @@ class ShapesTest {
             ? !hasOldSnapshot(shape)
             : !(shape.has(NO_FENCE) || shape.has(AUTO_COMMITS))) {
           var result =
-              threads.submit(
-                  () -> {
-                    rule.check(shape, annotation);
-                    return null;
-                  });
+              threads.submit(() -> {
+                rule.check(shape, annotation);
+                return null;
+              });
           tests.add(
               DynamicTest.dynamicTest(
                   shape.name() + ", " + annotation, () -> result.get(1, TimeUnit.MINUTES)));
@@ -72,29 +71,24 @@ class ShapesTest {
   Stream<DynamicTest> shouldRefuseAnOldSnapshotWithoutAFence() {
     return Shape.ALL.stream()
         .filter(ShapesTest::hasOldSnapshot)
-        .map(
-            shape ->
-                DynamicTest.dynamicTest(
-                    shape.name(),
-                    () -> {
-                      var scenario = new Scenario(shape, Annotation.LOCK);
-                      var refusal =
-                          assertInstanceOf(IllegalStateException.class, scenario.request());
-                      assertTrue(
-                          refusal.getMessage().contains("REPEATABLE READ"), refusal::getMessage);
-                      assertEquals(-1, scenario.trace.indexOf("started"));
-                    }));
+        .map(shape ->
+            DynamicTest.dynamicTest(
+                shape.name(),
+                () -> {
+                  var scenario = new Scenario(shape, Annotation.LOCK);
+                  var refusal = assertInstanceOf(IllegalStateException.class, scenario.request());
+                  assertTrue(refusal.getMessage().contains("REPEATABLE READ"), refusal::getMessage);
+                  assertEquals(-1, scenario.trace.indexOf("started"));
+                }));
   }
 
   @TestFactory
   Stream<DynamicTest> shouldChangeNothingForASingleCaller() {
-    return onEveryShape(
-        (shape, annotation) -> {
-          // A fence has to open the connection before the method starts.
-          String ignored = annotation == Annotation.FENCE ? "started" : "";
-          assertEquals(
-              observe(shape, Annotation.NONE, ignored), observe(shape, annotation, ignored));
-        });
+    return onEveryShape((shape, annotation) -> {
+      // A fence has to open the connection before the method starts.
+      String ignored = annotation == Annotation.FENCE ? "started" : "";
+      assertEquals(observe(shape, Annotation.NONE, ignored), observe(shape, annotation, ignored));
+    });
   }
 
   /** Returns the exception, the counters, the connections and the entity callbacks of a request. */
@@ -111,30 +105,29 @@ class ShapesTest {
 
   @TestFactory
   Stream<DynamicTest> shouldCountExactlyTheCallsThatSucceed() {
-    return onEveryShape(
-        (shape, annotation) -> {
-          var scenario = new Scenario(shape, annotation);
-          if (!shape.has(AUTO_COMMITS) && !shape.has(FAILS)) {
-            scenario.losesLock = true;
-            assertInstanceOf(LockLostException.class, scenario.request());
-            assertEquals(0, scenario.total(), "the work of a lost lock was committed");
-            scenario.losesLock = false;
-          }
-          int successes = 0;
-          for (RuntimeException failure : concurrently(scenario)) {
-            if (failure == null) {
-              successes++;
-            } else if (!shape.has(FAILS)
-                && !(failure instanceof ConcurrencyFailureException
-                    && (hasOldSnapshot(shape) || shape.has(OLD_VERSION)))) {
-              throw failure;
-            }
-          }
-          assertEquals(successes, scenario.total(), "the counter after the successful calls");
-          assertTrue(successes > 0 || shape.has(FAILS), "every call was refused");
-          Applications.await(
-              "the release", () -> Bank.LOCKS.holderAsync(scenario.name).join().isEmpty());
-        });
+    return onEveryShape((shape, annotation) -> {
+      var scenario = new Scenario(shape, annotation);
+      if (!shape.has(AUTO_COMMITS) && !shape.has(FAILS)) {
+        scenario.losesLock = true;
+        assertInstanceOf(LockLostException.class, scenario.request());
+        assertEquals(0, scenario.total(), "the work of a lost lock was committed");
+        scenario.losesLock = false;
+      }
+      int successes = 0;
+      for (RuntimeException failure : concurrently(scenario)) {
+        if (failure == null) {
+          successes++;
+        } else if (!shape.has(FAILS)
+            && !(failure instanceof ConcurrencyFailureException
+                && (hasOldSnapshot(shape) || shape.has(OLD_VERSION)))) {
+          throw failure;
+        }
+      }
+      assertEquals(successes, scenario.total(), "the counter after the successful calls");
+      assertTrue(successes > 0 || shape.has(FAILS), "every call was refused");
+      Applications.await(
+          "the release", () -> Bank.LOCKS.holderAsync(scenario.name).join().isEmpty());
+    });
   }
 
   private static List<RuntimeException> concurrently(Scenario scenario) throws Exception {

@@ -116,13 +116,12 @@ class SuspendedEntityTest {
 
   private void depositThroughReference(Suspension suspension) {
     int stored = Bank.balance(name);
-    CALLER.transaction(
-        () -> {
-          Account lazy = ENTITIES.getReference(Account.class, name);
-          suspension.locked(() -> Hibernate.unproxy(lazy, Account.class).balance++);
-          assertEquals(stored, Bank.balance(name), "nothing is flushed yet");
-          assertTrue(isLockHeld());
-        });
+    CALLER.transaction(() -> {
+      Account lazy = ENTITIES.getReference(Account.class, name);
+      suspension.locked(() -> Hibernate.unproxy(lazy, Account.class).balance++);
+      assertEquals(stored, Bank.balance(name), "nothing is flushed yet");
+      assertTrue(isLockHeld());
+    });
   }
 
   @ParameterizedTest
@@ -140,42 +139,38 @@ class SuspendedEntityTest {
   @Test
   void shouldKeepTheLockIfTheMethodFailsAfterTheChange() {
     assumeFalse(Bank.MYSQL, "the snapshot is refused");
-    CALLER.transaction(
-        () -> {
-          Account loaded = account();
-          Runnable work =
-              () -> {
-                loaded.balance++;
-                throw new ArithmeticException();
-              };
-          assertThrows(ArithmeticException.class, () -> STOCK.requiresNew(work));
-          assertTrue(isLockHeld());
-        });
+    CALLER.transaction(() -> {
+      Account loaded = account();
+      Runnable work =
+          () -> {
+            loaded.balance++;
+            throw new ArithmeticException();
+          };
+      assertThrows(ArithmeticException.class, () -> STOCK.requiresNew(work));
+      assertTrue(isLockHeld());
+    });
     assertEquals(1, Bank.balance(name));
   }
 
   @Test
   void shouldRefuseAChangeToAnOutdatedEntityThatIsNoArgument() {
-    CALLER.transaction(
-        () -> {
-          Account loaded = account();
-          CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
-          RuntimeException refusal =
-              assertThrows(
-                  RuntimeException.class, () -> STOCK.requiresNew(() -> loaded.balance += 5));
-          assertTrue(refusal.getMessage().contains("before the lock"), refusal::getMessage);
-        });
+    CALLER.transaction(() -> {
+      Account loaded = account();
+      CompletableFuture.runAsync(Access.JDBC.increment(name, 0)::block).join();
+      RuntimeException refusal =
+          assertThrows(RuntimeException.class, () -> STOCK.requiresNew(() -> loaded.balance += 5));
+      assertTrue(refusal.getMessage().contains("before the lock"), refusal::getMessage);
+    });
     assertEquals(1, Bank.balance(name));
   }
 
   @Test
   void shouldRefuseAChangeThatOpenInViewWouldWriteAfterTheLock() {
-    openInView(
-        () -> {
-          assertThrows(
-              IllegalStateException.class, () -> STOCK.notSupported(() -> account().balance++));
-          CALLER.transaction(() -> {});
-        });
+    openInView(() -> {
+      assertThrows(
+          IllegalStateException.class, () -> STOCK.notSupported(() -> account().balance++));
+      CALLER.transaction(() -> {});
+    });
     assertEquals(0, Bank.balance(name));
   }
 
@@ -184,17 +179,16 @@ class SuspendedEntityTest {
   void shouldReleaseAtOnceIfTheMethodChangesOnlyItsOwnEntity(Suspension suspension) {
     String id = Basket.insert(name);
     Runnable deposit = () -> CALLER.transaction(() -> account().balance++);
-    CALLER.transaction(
-        () -> {
-          suspension.locked(deposit);
-          Basket basket = ENTITIES.find(Basket.class, id);
-          basket.price = 1.5;
-          basket.payment = new Basket.Payment();
-          suspension.locked(deposit);
-          assertFalse(Hibernate.isInitialized(basket.billing.payer));
-          assertFalse(Hibernate.isInitialized(basket.billing.notes));
-          assertFalse(isLockHeld());
-        });
+    CALLER.transaction(() -> {
+      suspension.locked(deposit);
+      Basket basket = ENTITIES.find(Basket.class, id);
+      basket.price = 1.5;
+      basket.payment = new Basket.Payment();
+      suspension.locked(deposit);
+      assertFalse(Hibernate.isInitialized(basket.billing.payer));
+      assertFalse(Hibernate.isInitialized(basket.billing.notes));
+      assertFalse(isLockHeld());
+    });
 
     assertEquals(2, Bank.balance(name));
   }
@@ -202,12 +196,11 @@ class SuspendedEntityTest {
   @Test
   void shouldReleaseAtOnceIfTheMethodOnlyReadsTheCallersLazyReference() {
     String id = Basket.insert(name);
-    CALLER.transaction(
-        () -> {
-          Basket lazy = ENTITIES.getReference(Basket.class, id);
-          STOCK.requiresNew(() -> assertEquals(id, lazy.key()));
-          assertFalse(isLockHeld());
-        });
+    CALLER.transaction(() -> {
+      Basket lazy = ENTITIES.getReference(Basket.class, id);
+      STOCK.requiresNew(() -> assertEquals(id, lazy.key()));
+      assertFalse(isLockHeld());
+    });
   }
 
   @Test
@@ -230,24 +223,22 @@ class SuspendedEntityTest {
     var subscriber = new Customer.Subscriber();
     subscriber.id = name;
     CALLER.transaction(() -> ENTITIES.persist(subscriber));
-    CALLER.transaction(
-        () -> {
-          Customer versioned = ENTITIES.find(Customer.Subscriber.class, name);
-          Account locked = ENTITIES.find(Account.class, name, LockModeType.PESSIMISTIC_WRITE);
-          STOCK.requiresNew(() -> locked.balance = ++versioned.points);
-        });
+    CALLER.transaction(() -> {
+      Customer versioned = ENTITIES.find(Customer.Subscriber.class, name);
+      Account locked = ENTITIES.find(Account.class, name, LockModeType.PESSIMISTIC_WRITE);
+      STOCK.requiresNew(() -> locked.balance = ++versioned.points);
+    });
 
     assertEquals(1, Bank.balance(name));
   }
 
   @Test
   void shouldNotFailIfTheCallersSessionCannotBeRead() {
-    openInView(
-        () -> {
-          var factory = Bank.CONTEXT.getBean(EntityManagerFactory.class);
-          EntityManager view = EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
-          STOCK.plain(view::close);
-          assertFalse(view.isOpen());
-        });
+    openInView(() -> {
+      var factory = Bank.CONTEXT.getBean(EntityManagerFactory.class);
+      EntityManager view = EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+      STOCK.plain(view::close);
+      assertFalse(view.isOpen());
+    });
   }
 }

@@ -374,11 +374,10 @@ class SuspendedFenceTest {
     METHODS.locked(
         name,
         () ->
-            transactions.executeWithoutResult(
-                outer -> {
-                  CurrentTransaction.fence();
-                  transactions.executeWithoutResult(inner -> CurrentTransaction.fence());
-                }));
+            transactions.executeWithoutResult(outer -> {
+              CurrentTransaction.fence();
+              transactions.executeWithoutResult(inner -> CurrentTransaction.fence());
+            }));
     assertTrue(hasRow(Managers.SECOND_SQL));
   }
 
@@ -438,29 +437,27 @@ class SuspendedFenceTest {
     Bank.SQL.execute("CREATE SCHEMA IF NOT EXISTS holdfast_tenant");
     var opened = new AtomicInteger();
     var transactions =
-        newTransactions(
-            () -> {
-              Connection connection = DriverManager.getConnection(Bank.JDBC_URL);
-              try (var statement = connection.createStatement()) {
-                if (opened.getAndIncrement() > 0) {
-                  statement.execute(
-                      Bank.H2
-                          ? "SET SCHEMA holdfast_tenant; SET SCHEMA_SEARCH_PATH holdfast_tenant, public"
-                          : "SET search_path = holdfast_tenant, public");
-                }
-              }
-              return connection;
-            });
+        newTransactions(() -> {
+          Connection connection = DriverManager.getConnection(Bank.JDBC_URL);
+          try (var statement = connection.createStatement()) {
+            if (opened.getAndIncrement() > 0) {
+              statement.execute(
+                  Bank.H2
+                      ? "SET SCHEMA holdfast_tenant; SET SCHEMA_SEARCH_PATH holdfast_tenant, public"
+                      : "SET search_path = holdfast_tenant, public");
+            }
+          }
+          return connection;
+        });
 
     METHODS.locked(
         name,
         () ->
-            transactions.executeWithoutResult(
-                outer -> {
-                  CurrentTransaction.fence();
-                  transactions.executeWithoutResult(first -> CurrentTransaction.fence());
-                  transactions.executeWithoutResult(second -> CurrentTransaction.fence());
-                }));
+            transactions.executeWithoutResult(outer -> {
+              CurrentTransaction.fence();
+              transactions.executeWithoutResult(first -> CurrentTransaction.fence());
+              transactions.executeWithoutResult(second -> CurrentTransaction.fence());
+            }));
     assertTrue(hasRow(Bank.SQL));
     Bank.SQL.execute("DROP SCHEMA holdfast_tenant");
   }
@@ -470,20 +467,18 @@ class SuspendedFenceTest {
     METHODS.fencedTransaction(name, () -> {});
     var sent = new ArrayList<String>();
     var transactions =
-        newTransactions(
-            () -> {
-              Connection real = DriverManager.getConnection(Bank.JDBC_URL);
-              MethodInterceptor record =
-                  call -> {
-                    String method = call.getMethod().getName();
-                    if (method.matches(".*Statement|getSchema|isValid")) {
-                      sent.add(
-                          method.startsWith("prepare") ? (String) call.getArguments()[0] : method);
-                    }
-                    return call.getMethod().invoke(real, call.getArguments());
-                  };
-              return ProxyFactory.getProxy(Connection.class, record);
-            });
+        newTransactions(() -> {
+          Connection real = DriverManager.getConnection(Bank.JDBC_URL);
+          MethodInterceptor record =
+              call -> {
+                String method = call.getMethod().getName();
+                if (method.matches(".*Statement|getSchema|isValid")) {
+                  sent.add(method.startsWith("prepare") ? (String) call.getArguments()[0] : method);
+                }
+                return call.getMethod().invoke(real, call.getArguments());
+              };
+          return ProxyFactory.getProxy(Connection.class, record);
+        });
     METHODS.locked(
         name, () -> transactions.executeWithoutResult(status -> CurrentTransaction.fence()));
 

@@ -259,14 +259,13 @@ class BeanLifecycleTest {
       var transactions = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
       Runnable work =
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    new JdbcTemplate(context.getBean(DataSource.class))
-                        .update("DELETE FROM holdfast_fence");
-                    var lost = CurrentToken.hold().lost().toCompletableFuture();
-                    context.getBean(Locks.class).close();
-                    lost.join();
-                  });
+              transactions.executeWithoutResult(status -> {
+                new JdbcTemplate(context.getBean(DataSource.class))
+                    .update("DELETE FROM holdfast_fence");
+                var lost = CurrentToken.hold().lost().toCompletableFuture();
+                context.getBean(Locks.class).close();
+                lost.join();
+              });
 
       assertThrows(LockLostException.class, () -> context.getBean(Accounts.class).locked(work));
       assertEquals(List.of("users"), Database.fences(context));

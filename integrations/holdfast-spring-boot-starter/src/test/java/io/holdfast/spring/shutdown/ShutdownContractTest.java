@@ -66,11 +66,10 @@ class ShutdownContractTest {
           if (ending != Ending.CLOSE_ASYNC || work.usesLockClient()) {
             var scenario = new Scenario(work, ending, stop, tests.size());
             var result =
-                pool.submit(
-                    () -> {
-                      scenario.run(node, log);
-                      return scenario;
-                    });
+                pool.submit(() -> {
+                  scenario.run(node, log);
+                  return scenario;
+                });
             tests.add(DynamicTest.dynamicTest(scenario.name(), result::get));
           }
         }

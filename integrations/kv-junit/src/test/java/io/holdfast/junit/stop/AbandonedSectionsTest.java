@@ -70,11 +70,10 @@ class AbandonedSectionsTest {
           after(micros).execute(() -> result.cancel(true));
         }
         var unused =
-            result.whenComplete(
-                (value, error) -> {
-                  finished.addAndGet(error == null ? 1 : 0);
-                  slots.release();
-                });
+            result.whenComplete((value, error) -> {
+              finished.addAndGet(error == null ? 1 : 0);
+              slots.release();
+            });
       }
       slots.acquire(IN_FLIGHT);
 

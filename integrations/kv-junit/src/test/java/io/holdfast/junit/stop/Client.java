@@ -86,11 +86,10 @@ final class Client implements AutoCloseable {
     @Override
     public void execute(Runnable task) {
       var current = gate;
-      threads.execute(
-          () -> {
-            current.join();
-            task.run();
-          });
+      threads.execute(() -> {
+        current.join();
+        task.run();
+      });
     }
   }
 }

@@ -66,18 +66,17 @@ class ClientThreadsTest {
     var seen = new CompletableFuture<Context>();
     try (var elections = Elections.on(store)) {
       var caller =
-          new Thread(
-              () -> {
-                USER.set("caller");
-                elections
-                    .election("a")
-                    .runWhileLeader(
-                        Bytes.EMPTY,
-                        term ->
-                            seen.complete(
-                                new Context(
-                                    Thread.currentThread().getContextClassLoader(), USER.get())));
-              });
+          new Thread(() -> {
+            USER.set("caller");
+            elections
+                .election("a")
+                .runWhileLeader(
+                    Bytes.EMPTY,
+                    term ->
+                        seen.complete(
+                            new Context(
+                                Thread.currentThread().getContextClassLoader(), USER.get())));
+          });
       caller.setContextClassLoader(ClassLoader.getPlatformClassLoader());
       caller.start();
 

@@ -45,16 +45,15 @@ class ClosingCallersTest {
   private void start(String name, GuardedTask<?, Exception> task, Runnable afterwards) {
     var started = new CompletableFuture<>();
     var section =
-        new FutureTask<>(
-            () ->
-                locks
-                    .mutex(name)
-                    .whileHeld(
-                        LONG,
-                        held -> {
-                          started.complete(null);
-                          return task.run(held);
-                        }));
+        new FutureTask<>(() ->
+            locks
+                .mutex(name)
+                .whileHeld(
+                    LONG,
+                    held -> {
+                      started.complete(null);
+                      return task.run(held);
+                    }));
     new Thread(
             () -> {
               section.run();
@@ -151,11 +150,10 @@ class ClosingCallersTest {
     startAndAwaitBlocking(locks::close);
     locks.closeAsync().get();
     var second =
-        startAndAwaitBlocking(
-            () -> {
-              locks.close();
-              store.close();
-            });
+        startAndAwaitBlocking(() -> {
+          locks.close();
+          store.close();
+        });
 
     end.complete(null);
     second.join();

@@ -161,16 +161,15 @@ enum Recipe {
   private Call onOwnThread(Client client, Runnable work) {
     var ended = new CompletableFuture<Void>();
     var thread =
-        new Thread(
-            () -> {
-              try {
-                useUntilInterrupted(client, work);
-              } catch (HoldfastException | IllegalStateException closedOrFailedWork) {
-                // The scenario checks what is left in the store.
-              } finally {
-                ended.complete(null);
-              }
-            });
+        new Thread(() -> {
+          try {
+            useUntilInterrupted(client, work);
+          } catch (HoldfastException | IllegalStateException closedOrFailedWork) {
+            // The scenario checks what is left in the store.
+          } finally {
+            ended.complete(null);
+          }
+        });
     thread.start();
     client.onClose(thread::interrupt);
     return how -> {
@@ -206,16 +205,15 @@ enum Recipe {
 
   private static Call owning(CompletableFuture<?> request, Runnable work) {
     var unused =
-        request.thenAccept(
-            grant -> {
-              try {
-                if (grant != null) {
-                  work.run();
-                }
-              } catch (RuntimeException failure) {
-                close(grant);
-              }
-            });
+        request.thenAccept(grant -> {
+          try {
+            if (grant != null) {
+              work.run();
+            }
+          } catch (RuntimeException failure) {
+            close(grant);
+          }
+        });
     return how -> {
       how.accept(request);
       if (!request.isCompletedExceptionally()) {
@@ -230,11 +228,10 @@ enum Recipe {
       Function<Function<Hold, CompletableFuture<Void>>, CompletableFuture<Void>> start) {
     var task = new CompletableFuture<Void>();
     CompletableFuture<Void> result =
-        start.apply(
-            held -> {
-              work.run();
-              return task;
-            });
+        start.apply(held -> {
+          work.run();
+          return task;
+        });
     return how -> {
       how.accept(result);
       task.complete(null);

@@ -63,11 +63,10 @@ class StopContractTest {
         for (Stage stage : Stage.values()) {
           var scenario = new StopScenario(recipe, stop, stage);
           var result =
-              pool.submit(
-                  () -> {
-                    runner.run(scenario);
-                    return scenario;
-                  });
+              pool.submit(() -> {
+                runner.run(scenario);
+                return scenario;
+              });
           tests.add(DynamicTest.dynamicTest(scenario.toString(), result::get));
         }
       }

@@ -138,11 +138,10 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
     }
     var stillInterrupted = new CompletableFuture<Boolean>();
     var thread =
-        new Thread(
-            () -> {
-              recipe.useUntilInterrupted(caller, work);
-              stillInterrupted.complete(Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          recipe.useUntilInterrupted(caller, work);
+          stillInterrupted.complete(Thread.currentThread().isInterrupted());
+        });
     thread.start();
     return how -> {
       thread.interrupt();

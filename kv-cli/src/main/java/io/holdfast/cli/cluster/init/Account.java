@@ -115,15 +115,15 @@ final class Account {
   /** Returns the login for shells. The released lines stay last, for scripts that parse them. */
   String environment(String url, Path authority) {
     return """
-        export NATS_URL=%1$s
-        export NATS_CA=%2$s
-        export NATS_USER=%3$s
-        export NATS_PASSWORD=%4$s
-        export HOLDFAST_URL=%1$s
-        export HOLDFAST_TLS_CA=%2$s
-        export HOLDFAST_USER=%3$s
-        export HOLDFAST_PASSWORD=%4$s
-        """
+    export NATS_URL=%1$s
+    export NATS_CA=%2$s
+    export NATS_USER=%3$s
+    export NATS_PASSWORD=%4$s
+    export HOLDFAST_URL=%1$s
+    export HOLDFAST_TLS_CA=%2$s
+    export HOLDFAST_USER=%3$s
+    export HOLDFAST_PASSWORD=%4$s
+    """
         .formatted(quoted(url), quoted(authority), name, password);
   }
 
@@ -135,25 +135,25 @@ final class Account {
             .mapToObj(c -> c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c))
             .collect(Collectors.joining());
     return """
-        holdfast.url=%s
-        %sholdfast.user=%s
-        holdfast.password=%s
-        holdfast.jobs.bucket=%s
-        holdfast.partitions.bucket=%s
-        # Keeps this application's ShedLock tasks and LockRegistry keys apart from those of others.
-        holdfast.integrations.namespace=${spring.application.name}
-        """
+    holdfast.url=%s
+    %sholdfast.user=%s
+    holdfast.password=%s
+    holdfast.jobs.bucket=%s
+    holdfast.partitions.bucket=%s
+    # Keeps this application's ShedLock tasks and LockRegistry keys apart from those of others.
+    holdfast.integrations.namespace=${spring.application.name}
+    """
         .formatted(url, escaped, name, password, own("jobs"), own("partitions"));
   }
 
   /** Returns the further properties that select {@link #ownBuckets}. */
   String ownBucketProperties() {
     return """
-        holdfast.locks.bucket=%s
-        holdfast.leader.bucket=%s
-        holdfast.leases.bucket=%s
-        holdfast.config.bucket=%s
-        """
+    holdfast.locks.bucket=%s
+    holdfast.leader.bucket=%s
+    holdfast.leases.bucket=%s
+    holdfast.config.bucket=%s
+    """
         .formatted(own("locks"), own("elections"), own("leases"), own("settings"));
   }
 

@@ -170,11 +170,10 @@ final class ClusterDirectory implements AutoCloseable {
     return certificates("ca.pem").stream()
         .filter(each -> CertificateExpiry.signed(each, node))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "cannot change %s, which ca.pem did not sign: add its CA's certificate to ca.pem, or renew it at that CA"
-                        .formatted(path(file))));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "cannot change %s, which ca.pem did not sign: add its CA's certificate to ca.pem, or renew it at that CA"
+                    .formatted(path(file))));
   }
 
   /** Returns the CA that signs now. */

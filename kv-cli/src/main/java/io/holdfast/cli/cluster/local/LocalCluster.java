@@ -150,11 +150,10 @@ final class LocalCluster implements AutoCloseable {
     return nodes.stream()
         .filter(each -> each.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "there is no node '%s' in %s: it has %s"
-                        .formatted(name, directory, joined(nodes))));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "there is no node '%s' in %s: it has %s"
+                    .formatted(name, directory, joined(nodes))));
   }
 
   private static String joined(List<LocalNode> some) {

@@ -54,29 +54,27 @@ final class EnvFile {
   private static String unescape(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            escape ->
-                switch (escape.group(1)) {
-                  case "n" -> "\n";
-                  case "r" -> "\r";
-                  case "t" -> "\t";
-                  case "\n" -> "";
-                  default -> "$1";
-                });
+        .replaceAll(escape ->
+            switch (escape.group(1)) {
+              case "n" -> "\n";
+              case "r" -> "\r";
+              case "t" -> "\t";
+              case "\n" -> "";
+              default -> "$1";
+            });
   }
 
   static String write(Map<String, String> settings) {
     var text = new StringBuilder();
-    settings.forEach(
-        (key, value) -> {
-          // People source these files, so a key must not be able to carry shell syntax.
-          if (!key.matches("[\\w.-]+")) {
-            throw new InvalidArgumentException(
-                "key '" + key + "' cannot be written to an env file: use another format");
-          }
-          String escaped = value.replaceAll("[\"\\\\$`]", "\\\\$0").replace("\r", "\\r");
-          text.append(key).append("=\"").append(escaped).append("\"\n");
-        });
+    settings.forEach((key, value) -> {
+      // People source these files, so a key must not be able to carry shell syntax.
+      if (!key.matches("[\\w.-]+")) {
+        throw new InvalidArgumentException(
+            "key '" + key + "' cannot be written to an env file: use another format");
+      }
+      String escaped = value.replaceAll("[\"\\\\$`]", "\\\\$0").replace("\r", "\\r");
+      text.append(key).append("=\"").append(escaped).append("\"\n");
+    });
     return text.toString();
   }
 }

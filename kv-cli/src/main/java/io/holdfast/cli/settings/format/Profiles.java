@@ -112,11 +112,10 @@ final class Profiles {
   /** Returns the assignments to a relaxed name or to its elements. */
   private static List<Assignment> named(List<Assignment> document, String name) {
     return document.stream()
-        .filter(
-            each -> {
-              String found = SettingNames.relaxed(each.name());
-              return found.equals(name) || found.startsWith(name + "[");
-            })
+        .filter(each -> {
+          String found = SettingNames.relaxed(each.name());
+          return found.equals(name) || found.startsWith(name + "[");
+        })
         .toList();
   }
 

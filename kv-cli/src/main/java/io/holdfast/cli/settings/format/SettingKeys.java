@@ -86,16 +86,15 @@ public final class SettingKeys {
       }
     }
     // Outer lists come first, while the elements of their inner lists still have their own keys.
-    lists.forEach(
-        (key, elements) -> {
-          if (canJoin(elements, settings.subMap(key + ".", key + "/").size())) {
-            Assignment last = Objects.requireNonNull(elements.get(elements.size() - 1));
-            String joined =
-                elements.values().stream().map(Assignment::value).collect(Collectors.joining(", "));
-            settings.subMap(key + ".", key + "/").clear();
-            put(settings, key, new Assignment(key, joined, last.source(), last.line()));
-          }
-        });
+    lists.forEach((key, elements) -> {
+      if (canJoin(elements, settings.subMap(key + ".", key + "/").size())) {
+        Assignment last = Objects.requireNonNull(elements.get(elements.size() - 1));
+        String joined =
+            elements.values().stream().map(Assignment::value).collect(Collectors.joining(", "));
+        settings.subMap(key + ".", key + "/").clear();
+        put(settings, key, new Assignment(key, joined, last.source(), last.line()));
+      }
+    });
     var values = new TreeMap<String, String>();
     settings.forEach((key, assignment) -> values.put(key, assignment.value()));
     return values;
@@ -110,11 +109,10 @@ public final class SettingKeys {
   /** Returns whether a list reads back unchanged from one comma-separated value. */
   public static boolean canJoin(List<String> elements) {
     return elements.stream()
-        .allMatch(
-            value ->
-                (!value.isEmpty() || elements.size() > 1)
-                    && !value.contains(",")
-                    && value.equals(value.strip().trim()));
+        .allMatch(value ->
+            (!value.isEmpty() || elements.size() > 1)
+                && !value.contains(",")
+                && value.equals(value.strip().trim()));
   }
 
   private static boolean hasSection(SortedMap<String, ?> settings, String key) {

@@ -30,25 +30,24 @@ final class TreeWriter {
   private static Map<String, Object> tree(Map<String, String> settings) {
     var root = new LinkedHashMap<String, Object>();
     var last = new HashMap<String, String>();
-    settings.forEach(
-        (key, value) -> {
-          Map<String, Object> section = root;
-          int start = 0;
-          for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', start)) {
-            String name = key.substring(start, dot);
-            String parent = key.substring(0, start);
-            // A key keeps its dots if its section is also a value, or nesting would move it.
-            if (settings.containsKey(key.substring(0, dot))
-                || (section.containsKey(name) && !name.equals(last.get(parent)))) {
-              break;
-            }
-            last.put(parent, name);
-            section = nested(section, name);
-            start = dot + 1;
-          }
-          last.put(key.substring(0, start), key.substring(start));
-          section.put(key.substring(start), typed(value));
-        });
+    settings.forEach((key, value) -> {
+      Map<String, Object> section = root;
+      int start = 0;
+      for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', start)) {
+        String name = key.substring(start, dot);
+        String parent = key.substring(0, start);
+        // A key keeps its dots if its section is also a value, or nesting would move it.
+        if (settings.containsKey(key.substring(0, dot))
+            || (section.containsKey(name) && !name.equals(last.get(parent)))) {
+          break;
+        }
+        last.put(parent, name);
+        section = nested(section, name);
+        start = dot + 1;
+      }
+      last.put(key.substring(0, start), key.substring(start));
+      section.put(key.substring(start), typed(value));
+    });
     return root;
   }
 

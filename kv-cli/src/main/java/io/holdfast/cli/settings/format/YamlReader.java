@@ -149,13 +149,11 @@ final class YamlReader {
     }
     if (node instanceof MappingNode mapping) {
       entries(key, mapping, depth)
-          .forEach(
-              (name, occurrences) -> {
-                for (NodeTuple entry : occurrences) {
-                  flatten(
-                      child(key, name), entry.getValueNode(), line(entry.getKeyNode()), depth + 1);
-                }
-              });
+          .forEach((name, occurrences) -> {
+            for (NodeTuple entry : occurrences) {
+              flatten(child(key, name), entry.getValueNode(), line(entry.getKeyNode()), depth + 1);
+            }
+          });
     } else if (node instanceof SequenceNode sequence) {
       settings.visit(depth, line);
       if (!lists.add(key)) {

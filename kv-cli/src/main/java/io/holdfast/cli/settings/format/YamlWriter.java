@@ -23,15 +23,14 @@ final class YamlWriter {
   }
 
   private static void write(Map<?, ?> mapping, String indent, StringBuilder text) {
-    mapping.forEach(
-        (key, value) -> {
-          text.append(indent).append(scalar(key)).append(':');
-          if (value instanceof Map<?, ?> inner) {
-            write(inner, indent + "  ", text.append('\n'));
-          } else {
-            text.append(' ').append(scalar(value)).append('\n');
-          }
-        });
+    mapping.forEach((key, value) -> {
+      text.append(indent).append(scalar(key)).append(':');
+      if (value instanceof Map<?, ?> inner) {
+        write(inner, indent + "  ", text.append('\n'));
+      } else {
+        text.append(' ').append(scalar(value)).append('\n');
+      }
+    });
   }
 
   private static String scalar(Object value) {

@@ -160,11 +160,10 @@ class DirectoryCommandsTest {
     """
         .lines()
         .map(line -> line.replace("HOST", cluster.host()).split(" \\| ", 3))
-        .forEach(
-            row -> {
-              String printed = cluster.run(Integer.parseInt(row[0]), "cluster " + row[1]);
-              assertTrue(printed.contains(row[2]), row[1] + ": " + printed);
-            });
+        .forEach(row -> {
+          String printed = cluster.run(Integer.parseInt(row[0]), "cluster " + row[1]);
+          assertTrue(printed.contains(row[2]), row[1] + ": " + printed);
+        });
     assertEquals(List.of(), changedSince(before));
   }
 

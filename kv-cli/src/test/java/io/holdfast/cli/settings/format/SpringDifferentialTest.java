@@ -189,11 +189,10 @@ class SpringDifferentialTest {
   private String properties(String name, Object node) {
     var text = new StringBuilder();
     if (node instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, value) -> {
-            String dot = name.isEmpty() || key.toString().startsWith("[") ? "" : ".";
-            text.append(properties(name + dot + key, value));
-          });
+      map.forEach((key, value) -> {
+        String dot = name.isEmpty() || key.toString().startsWith("[") ? "" : ".";
+        text.append(properties(name + dot + key, value));
+      });
     } else if (!(node instanceof List<?> list)) {
       text.append(name).append(pick("=", " = ", ": ")).append(escaped(node)).append('\n');
     } else if (list.stream().allMatch(String.class::isInstance) && random.nextBoolean()) {

@@ -57,11 +57,10 @@ public record BucketHistory(BucketStatus status, long last, Map<String, List<Ent
     return collected
         .complete
         .whenComplete((revision, failure) -> watch.close())
-        .thenCompose(
-            revision ->
-                bucket
-                    .statusAsync()
-                    .thenApply(status -> new BucketHistory(status, revision, collected.entries)));
+        .thenCompose(revision ->
+            bucket
+                .statusAsync()
+                .thenApply(status -> new BucketHistory(status, revision, collected.entries)));
   }
 
   /** Collects the watch's initial replay and ignores later entries. */

@@ -41,16 +41,14 @@ public final class HiddenWrites {
     newLists.removeAll(lists(stored));
     return stored.stream()
         .filter(key -> !written.contains(key) && !deleted.contains(key))
-        .filter(
-            key -> {
-              String name = SettingNames.canonical(key);
-              return added.contains(name)
-                  || newLists.contains(name)
-                  || SettingNames.canonicalListsOf(name).anyMatch(added::contains)
-                  // Stored keys that differ only in case may be entries of a map.
-                  || !spellings.getOrDefault(name, List.of()).stream()
-                      .allMatch(key::equalsIgnoreCase);
-            })
+        .filter(key -> {
+          String name = SettingNames.canonical(key);
+          return added.contains(name)
+              || newLists.contains(name)
+              || SettingNames.canonicalListsOf(name).anyMatch(added::contains)
+              // Stored keys that differ only in case may be entries of a map.
+              || !spellings.getOrDefault(name, List.of()).stream().allMatch(key::equalsIgnoreCase);
+        })
         .toList();
   }
 

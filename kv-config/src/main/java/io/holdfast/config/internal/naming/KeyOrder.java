@@ -143,10 +143,9 @@ public final class KeyOrder {
       List<List<String>> sequences, List<String> placed, Set<String> deleted) {
     Set<String> sections = placed.stream().map(key -> section(key, "")).collect(Collectors.toSet());
     return sequences.stream()
-        .filter(
-            keys ->
-                keys.stream()
-                    .anyMatch(key -> deleted.contains(key) || sections.contains(section(key, ""))))
+        .filter(keys ->
+            keys.stream()
+                .anyMatch(key -> deleted.contains(key) || sections.contains(section(key, ""))))
         .flatMap(List::stream)
         .toList();
   }

@@ -35,14 +35,13 @@ public final class RelatedEntries {
     return ifPossible(
         similar
             .listIn(bucket)
-            .thenCompose(
-                found -> {
-                  // A store that cannot select keys has listed them all.
-                  boolean whole = !keys(found).stream().allMatch(similar::matches);
-                  return whole || suffices(found, change)
-                      ? CompletableFuture.completedFuture(found)
-                      : bucket.entriesAsync();
-                }));
+            .thenCompose(found -> {
+              // A store that cannot select keys has listed them all.
+              boolean whole = !keys(found).stream().allMatch(similar::matches);
+              return whole || suffices(found, change)
+                  ? CompletableFuture.completedFuture(found)
+                  : bucket.entriesAsync();
+            }));
   }
 
   public static Set<String> keys(Listing<Entry> listing) {
@@ -65,13 +64,11 @@ public final class RelatedEntries {
       CompletionStage<Listing<Entry>> listing) {
     return listing
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Waiting.causeOf(failure);
-              return cause instanceof UnauthorisedException
-                      || cause instanceof LimitExceededException
-                  ? CompletableFuture.completedFuture(Optional.empty())
-                  : CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = Waiting.causeOf(failure);
+          return cause instanceof UnauthorisedException || cause instanceof LimitExceededException
+              ? CompletableFuture.completedFuture(Optional.empty())
+              : CompletableFuture.failedFuture(failure);
+        });
   }
 }

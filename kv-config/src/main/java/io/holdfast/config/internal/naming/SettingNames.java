@@ -36,10 +36,9 @@ public final class SettingNames {
     return key.indexOf('[') < 0
         ? relaxed(key)
         : PART.matcher(key)
-            .replaceAll(
-                part ->
-                    Matcher.quoteReplacement(
-                        part.group(1) == null ? relaxed(part.group()) : part.group(1)));
+            .replaceAll(part ->
+                Matcher.quoteReplacement(
+                    part.group(1) == null ? relaxed(part.group()) : part.group(1)));
   }
 
   /** Returns the names of the lists that a dotted key may be a part of, outermost first. */
@@ -76,9 +75,8 @@ public final class SettingNames {
     return values
         .apply(dotted(element.group(1)))
         .filter(list -> !list.isBlank())
-        .flatMap(
-            list ->
-                Stream.of(list.split(",", -1)).skip(Integer.parseInt(element.group(2))).findFirst())
+        .flatMap(list ->
+            Stream.of(list.split(",", -1)).skip(Integer.parseInt(element.group(2))).findFirst())
         .map(String::strip);
   }
 }

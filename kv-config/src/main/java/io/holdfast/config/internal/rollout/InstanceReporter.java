@@ -122,14 +122,12 @@ public final class InstanceReporter {
             store.bucketAsync(opener.name()),
             (fleet, bucket) -> StagedChanges.withdrawIfRejected(bucket, fleet))
         .thenCompose(judged -> judged)
-        .thenAccept(
-            withdrawn ->
-                withdrawn.ifPresent(
-                    change ->
-                        log.warn(
-                            "Withdrew the staged change of bucket '{}': {}",
-                            opener.name(),
-                            change.withdrawn())));
+        .thenAccept(withdrawn ->
+            withdrawn.ifPresent(change ->
+                log.warn(
+                    "Withdrew the staged change of bucket '{}': {}",
+                    opener.name(),
+                    change.withdrawn())));
   }
 
   private WriteResult result(
@@ -159,9 +157,8 @@ public final class InstanceReporter {
     try {
       Closing.await(
           () ->
-              last.thenCompose(
-                      result ->
-                          result.isStored() ? delete() : CompletableFuture.completedFuture(0L))
+              last.thenCompose(result ->
+                      result.isStored() ? delete() : CompletableFuture.completedFuture(0L))
                   .whenComplete((revision, failure) -> new Mailbox(scheduler).execute(after)),
           timeout);
     } catch (TimeoutException | ExecutionException e) {
@@ -172,10 +169,9 @@ public final class InstanceReporter {
   private CompletionStage<Long> delete() {
     return opener
         .store()
-        .map(
-            store ->
-                InstanceReports.openBucket(store, opener.name())
-                    .thenCompose(reports -> reports.deleteAsync(instance)))
+        .map(store ->
+            InstanceReports.openBucket(store, opener.name())
+                .thenCompose(reports -> reports.deleteAsync(instance)))
         .orElseGet(() -> CompletableFuture.completedFuture(0L));
   }
 }

@@ -93,13 +93,11 @@ public final class StagedChanges {
     var items = new HashMap<String, Optional<StoredValue>>();
     change
         .values()
-        .forEach(
-            (key, value) -> {
-              if (followed.test(key)) {
-                items.put(
-                    key, value.map(text -> new StoredValue(change.revision(), Bytes.utf8(text))));
-              }
-            });
+        .forEach((key, value) -> {
+          if (followed.test(key)) {
+            items.put(key, value.map(text -> new StoredValue(change.revision(), Bytes.utf8(text))));
+          }
+        });
     return Snapshots.create(
         stored.revision(),
         Snapshots.items(stored).with(items),
@@ -111,30 +109,29 @@ public final class StagedChanges {
   static CompletionStage<Optional<StagedChange>> withdrawIfRejected(Bucket bucket, Fleet fleet) {
     return bucket
         .getAsync(KEY)
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              var staged = read(found.get());
-              var rejections = fleet.refusalsOf(staged);
-              if (!staged.withdrawn().isEmpty()
-                  || rejections.size() <= staged.audience().maxRejections()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              String why =
-                  "it was refused by "
-                      + rejections.size()
-                      + " of "
-                      + fleet.instances().size()
-                      + " instances, such as "
-                      + rejections.get(0);
-              return update(
-                      bucket,
-                      found.get(),
-                      new StagedChange(staged.revision(), staged.audience(), staged.values(), why))
-                  .thenApply(Optional::of);
-            });
+        .thenCompose(found -> {
+          if (found.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          var staged = read(found.get());
+          var rejections = fleet.refusalsOf(staged);
+          if (!staged.withdrawn().isEmpty()
+              || rejections.size() <= staged.audience().maxRejections()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          String why =
+              "it was refused by "
+                  + rejections.size()
+                  + " of "
+                  + fleet.instances().size()
+                  + " instances, such as "
+                  + rejections.get(0);
+          return update(
+                  bucket,
+                  found.get(),
+                  new StagedChange(staged.revision(), staged.audience(), staged.values(), why))
+              .thenApply(Optional::of);
+        });
   }
 
   /** Replaces the staged change if its entry is still {@code before}. */

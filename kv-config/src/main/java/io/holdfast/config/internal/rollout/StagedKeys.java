@@ -22,12 +22,11 @@ public record StagedKeys(StagedChange staged, Map<String, Entry> newest) {
     var newest = new ConcurrentSkipListMap<String, Entry>();
     var reads =
         staged.values().keySet().stream()
-            .map(
-                key ->
-                    bucket
-                        .historyAsync(key)
-                        .thenAccept(kept -> kept.items().forEach(entry -> newest.put(key, entry)))
-                        .toCompletableFuture())
+            .map(key ->
+                bucket
+                    .historyAsync(key)
+                    .thenAccept(kept -> kept.items().forEach(entry -> newest.put(key, entry)))
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(reads).thenApply(done -> new StagedKeys(staged, newest));
   }

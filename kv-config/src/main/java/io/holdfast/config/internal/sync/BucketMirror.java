@@ -172,12 +172,11 @@ public final class BucketMirror {
 
   /** Posts a reply, unless the mirror has restarted since the request. */
   private void postIn(int run, Runnable reply) {
-    post(
-        () -> {
-          if (run == restarts) {
-            reply.run();
-          }
-        });
+    post(() -> {
+      if (run == restarts) {
+        reply.run();
+      }
+    });
   }
 
   private void connected(@Nullable Bucket found, @Nullable Throwable failure) {
@@ -215,42 +214,38 @@ public final class BucketMirror {
     /** Lists the keys, because the watch reports only changes after this revision. */
     @Override
     public void onSynced(long revision) {
-      ifCurrent(
-          () -> {
-            highestRevision = Math.max(highestRevision, revision);
-            read();
-          });
+      ifCurrent(() -> {
+        highestRevision = Math.max(highestRevision, revision);
+        read();
+      });
     }
 
     /** Starts over: the bucket may have been recreated, which restarts its revisions. */
     @Override
     public void onResync(CompactedException why) {
-      ifCurrent(
-          () -> {
-            // Also discard any listing in flight, since it may contain data that has been lost.
-            number = ++generation;
-            reset();
-            read();
-          });
+      ifCurrent(() -> {
+        // Also discard any listing in flight, since it may contain data that has been lost.
+        number = ++generation;
+        reset();
+        read();
+      });
     }
 
     @Override
     public void onClosed(HoldfastException why) {
-      ifCurrent(
-          () -> {
-            bucket = null;
-            generation++;
-            failed(why);
-          });
+      ifCurrent(() -> {
+        bucket = null;
+        generation++;
+        failed(why);
+      });
     }
 
     private void ifCurrent(Runnable event) {
-      post(
-          () -> {
-            if (number == generation) {
-              event.run();
-            }
-          });
+      post(() -> {
+        if (number == generation) {
+          event.run();
+        }
+      });
     }
   }
 
@@ -310,20 +305,19 @@ public final class BucketMirror {
     int run = restarts;
     CompletionStage<CachedListing> listing =
         CachedListing.read(from, filters, behind ? null : cached);
-    listing.whenComplete(
-        (found, failure) ->
-            postIn(
-                run,
-                () -> {
-                  reading = false;
-                  if (number != generation) {
-                    read();
-                  } else if (found == null) {
-                    failed(failure);
-                  } else {
-                    handleListing(found, minRevision, scheduler.clock().nanos() - began);
-                  }
-                }));
+    listing.whenComplete((found, failure) ->
+        postIn(
+            run,
+            () -> {
+              reading = false;
+              if (number != generation) {
+                read();
+              } else if (found == null) {
+                failed(failure);
+              } else {
+                handleListing(found, minRevision, scheduler.clock().nanos() - began);
+              }
+            }));
   }
 
   /** Handles a listing; {@code minRevision} is the highest revision seen when it was requested. */
@@ -387,12 +381,11 @@ public final class BucketMirror {
   /** Posts a task, or drops it once the view is closed, since the scheduler may be closed too. */
   private void post(Runnable task) {
     if (!isClosed()) {
-      mailbox.execute(
-          () -> {
-            if (!isClosed()) {
-              task.run();
-            }
-          });
+      mailbox.execute(() -> {
+        if (!isClosed()) {
+          task.run();
+        }
+      });
     }
   }
 }

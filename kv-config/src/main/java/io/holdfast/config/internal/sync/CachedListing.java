@@ -49,16 +49,15 @@ public final class CachedListing {
     // The status comes first, so that a change during the listing fails the next validation.
     return bucket
         .statusAsync()
-        .handle(
-            (status, failure) -> {
-              if (failure != null && isOutage(Waiting.causeOf(failure))) {
-                return CompletableFuture.<CachedListing>failedStage(failure);
-              }
-              // The status is null for a user who may not read it.
-              return previous == null
-                  ? list(bucket, filters, status)
-                  : previous.revalidate(bucket, filters, status);
-            })
+        .handle((status, failure) -> {
+          if (failure != null && isOutage(Waiting.causeOf(failure))) {
+            return CompletableFuture.<CachedListing>failedStage(failure);
+          }
+          // The status is null for a user who may not read it.
+          return previous == null
+              ? list(bucket, filters, status)
+              : previous.revalidate(bucket, filters, status);
+        })
         .thenCompose(Function.identity());
   }
 
@@ -79,13 +78,12 @@ public final class CachedListing {
     }
     return bucket
         .digestAsync(filters.toArray(String[]::new))
-        .thenCompose(
-            digest ->
-                digest.revision() >= listing.revision()
-                        && digest.hash() == ListingDigest.of(listing).hash()
-                    ? new CachedListing(new Listing<>(listing.items(), digest.revision()), status)
-                        .ifSampleMatches(bucket, filters, status)
-                    : list(bucket, filters, status));
+        .thenCompose(digest ->
+            digest.revision() >= listing.revision()
+                    && digest.hash() == ListingDigest.of(listing).hash()
+                ? new CachedListing(new Listing<>(listing.items(), digest.revision()), status)
+                    .ifSampleMatches(bucket, filters, status)
+                : list(bucket, filters, status));
   }
 
   private CompletionStage<CachedListing> ifSampleMatches(
@@ -109,9 +107,8 @@ public final class CachedListing {
     }
     return bucket
         .getAsync(expected.key())
-        .handle(
-            (found, failure) ->
-                failure == null && found.isPresent() && sameWrite(expected, found.get()));
+        .handle((found, failure) ->
+            failure == null && found.isPresent() && sameWrite(expected, found.get()));
   }
 
   private static boolean isOutage(Throwable failure) {

@@ -25,13 +25,12 @@ class SharedMapTest {
             random.nextInt(10) < removals ? Optional.empty() : Optional.of(random.nextInt(3)));
       }
       var changed = new TreeSet<String>();
-      changes.forEach(
-          (key, value) -> {
-            Integer old = value.isPresent() ? model.put(key, value.get()) : model.remove(key);
-            if (!value.equals(Optional.ofNullable(old))) {
-              changed.add(key);
-            }
-          });
+      changes.forEach((key, value) -> {
+        Integer old = value.isPresent() ? model.put(key, value.get()) : model.remove(key);
+        if (!value.equals(Optional.ofNullable(old))) {
+          changed.add(key);
+        }
+      });
 
       SharedMap<Integer> next = map.with(changes);
 

@@ -43,11 +43,10 @@ final class ConfigProblems {
     var problems = new ArrayList<Problem>();
     boolean mayRollBack = report.instances().stream().anyMatch(each -> !each.accepted().isEmpty());
     BucketHistory history = mayRollBack ? history(buckets, bucket) : null;
-    rejecting.forEach(
-        (name, instances) ->
-            problems.add(
-                rejected(bucket, report, name, instances, history)
-                    .withSince(rejectedSince(name, instances, history))));
+    rejecting.forEach((name, instances) ->
+        problems.add(
+            rejected(bucket, report, name, instances, history)
+                .withSince(rejectedSince(name, instances, history))));
     StagedChange staged = report.staged();
     if (staged != null && !staged.withdrawn().isEmpty()) {
       problems.add(
@@ -159,10 +158,9 @@ final class ConfigProblems {
         ? null
         : history.entries().values().stream()
             .flatMap(List::stream)
-            .filter(
-                entry ->
-                    entry.revision() == revision
-                        && (entry.key() + ".").startsWith(name.isEmpty() ? "" : name + "."))
+            .filter(entry ->
+                entry.revision() == revision
+                    && (entry.key() + ".").startsWith(name.isEmpty() ? "" : name + "."))
             .map(Entry::created)
             .findFirst()
             .orElse(null);
@@ -172,14 +170,13 @@ final class ConfigProblems {
       List<InstanceReport> instances, String name, StagedChange staged) {
     List<InstanceReport> ofSetting =
         instances.stream()
-            .map(
-                each ->
-                    new InstanceReport(
-                        each.instance(),
-                        each.revision(),
-                        each.state(),
-                        each.staged(),
-                        Map.of(name, Objects.requireNonNull(each.refusals().get(name)))))
+            .map(each ->
+                new InstanceReport(
+                    each.instance(),
+                    each.revision(),
+                    each.state(),
+                    each.staged(),
+                    Map.of(name, Objects.requireNonNull(each.refusals().get(name)))))
             .toList();
     return !new Fleet(0, ofSetting).refusalsOf(staged).isEmpty();
   }

@@ -37,20 +37,17 @@ final class CredentialProblems {
     }
 
     var clients = new TreeMap<String, Long>();
-    nodes.forEach(
-        node ->
-            node.previousPasswords()
-                .forEach((user, count) -> clients.merge(user, count, Long::sum)));
-    clients.forEach(
-        (user, count) ->
-            problems.add(
-                problem(
-                    Kind.PREVIOUS_PASSWORD,
-                    user,
-                    "User '%s' has %s %s with its previous password"
-                        .formatted(user, count, count == 1 ? "connection" : "connections"),
-                    "Give those clients the new password before you remove the previous one (a client with --password-file needs no restart, and is counted until then), and check",
-                    STATUS)));
+    nodes.forEach(node ->
+        node.previousPasswords().forEach((user, count) -> clients.merge(user, count, Long::sum)));
+    clients.forEach((user, count) ->
+        problems.add(
+            problem(
+                Kind.PREVIOUS_PASSWORD,
+                user,
+                "User '%s' has %s %s with its previous password"
+                    .formatted(user, count, count == 1 ? "connection" : "connections"),
+                "Give those clients the new password before you remove the previous one (a client with --password-file needs no restart, and is counted until then), and check",
+                STATUS)));
     return problems;
   }
 
@@ -62,21 +59,20 @@ final class CredentialProblems {
       Instant now) {
     var problems = new ArrayList<Problem>();
     CredentialProblems.<Instant>namesBy(nodes, date)
-        .forEach(
-            (end, names) -> {
-              boolean expired = now.isAfter(end);
-              if (now.plus(CertificateExpiry.NOTICE).isAfter(end)) {
-                problems.add(
-                    problem(
-                            expired ? Kind.CERTIFICATE_EXPIRED : Kind.CERTIFICATE_EXPIRING,
-                            names,
-                            "The %s of %s %s at %s"
-                                .formatted(what, names, expired ? "expired" : "expires", end),
-                            "Renew it at its CA or, in the directory that 'cluster init' wrote, run",
-                            "holdfast cluster renew --dir .")
-                        .withSince(expired ? end : null));
-              }
-            });
+        .forEach((end, names) -> {
+          boolean expired = now.isAfter(end);
+          if (now.plus(CertificateExpiry.NOTICE).isAfter(end)) {
+            problems.add(
+                problem(
+                        expired ? Kind.CERTIFICATE_EXPIRED : Kind.CERTIFICATE_EXPIRING,
+                        names,
+                        "The %s of %s %s at %s"
+                            .formatted(what, names, expired ? "expired" : "expires", end),
+                        "Renew it at its CA or, in the directory that 'cluster init' wrote, run",
+                        "holdfast cluster renew --dir .")
+                    .withSince(expired ? end : null));
+          }
+        });
     return problems;
   }
 

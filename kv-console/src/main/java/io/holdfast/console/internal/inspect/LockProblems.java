@@ -71,11 +71,9 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
     String waits =
         cycle.stream()
             .limit(MAX_CYCLE_NAMED)
-            .map(
-                edge ->
-                    "%s holds '%s' and waits for '%s'"
-                        .formatted(
-                            edge.holder().label(), edge.lock().name(), edge.awaited().name()))
+            .map(edge ->
+                "%s holds '%s' and waits for '%s'"
+                    .formatted(edge.holder().label(), edge.lock().name(), edge.awaited().name()))
             .collect(Collectors.joining("; "));
     int omitted = cycle.size() - MAX_CYCLE_NAMED;
     // The newest holder has the least work to lose.

@@ -38,11 +38,10 @@ final class PartitionProblems {
         first.computeIfAbsent(trouble.cause(), cause -> Problems.message(trouble.reason()));
       }
     }
-    names.forEach(
-        (cause, troubled) -> {
-          String which = troubled.size() == 1 ? ": " : "; the first: ";
-          problems.add(troubled(cause, set, some(troubled, set) + which + first.get(cause)));
-        });
+    names.forEach((cause, troubled) -> {
+      String which = troubled.size() == 1 ? ": " : "; the first: ";
+      problems.add(troubled(cause, set, some(troubled, set) + which + first.get(cause)));
+    });
     if (!set.troubledWorkers().isEmpty()) {
       problems.add(workers(set));
     }

@@ -63,13 +63,11 @@ public final class RestartProblems {
   public static List<String> unchecked(List<RestartReport> reports) {
     return reports.stream()
         .filter(RestartReport::isUnchecked)
-        .map(
-            report ->
-                "the files of node %s: %s"
-                    .formatted(
-                        report.node(),
-                        Problems.message(
-                            report.refusal().substring(RestartReport.UNCHECKED.length()))))
+        .map(report ->
+            "the files of node %s: %s"
+                .formatted(
+                    report.node(),
+                    Problems.message(report.refusal().substring(RestartReport.UNCHECKED.length()))))
         .toList();
   }
 

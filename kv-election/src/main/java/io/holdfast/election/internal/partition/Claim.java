@@ -53,14 +53,13 @@ final class Claim implements TermHandler {
     work.revoked(ending, reason, afterwards);
     if (reason instanceof Revocation.Closed) {
       // Work that is saving its progress before a move must still learn that the hold has ended.
-      ending.onState(
-          state -> {
-            if (state instanceof HoldState.Lost lost) {
-              work.revoked(ending, new Revocation.Lost(lost.reason()), afterwards);
-            } else if (state instanceof HoldState.Released) {
-              work.revoked(ending, new Revocation.Resigned(), afterwards);
-            }
-          });
+      ending.onState(state -> {
+        if (state instanceof HoldState.Lost lost) {
+          work.revoked(ending, new Revocation.Lost(lost.reason()), afterwards);
+        } else if (state instanceof HoldState.Released) {
+          work.revoked(ending, new Revocation.Resigned(), afterwards);
+        }
+      });
     }
   }
 

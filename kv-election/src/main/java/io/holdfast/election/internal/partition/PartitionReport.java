@@ -81,10 +81,9 @@ public record PartitionReport(
     String notesPrefix = GroupKeys.of(Notes.GROUP).prefix();
     List<Entry> compressed =
         entries.stream()
-            .filter(
-                entry ->
-                    entry.key().startsWith(notesPrefix)
-                        || entry.key().startsWith(PartitionKeys.PLAN_PREFIX))
+            .filter(entry ->
+                entry.key().startsWith(notesPrefix)
+                    || entry.key().startsWith(PartitionKeys.PLAN_PREFIX))
             .toList();
     ReportSize.check(compressed);
     for (Entry entry : compressed) {

@@ -27,16 +27,15 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
   /** Returns the shares of the members that have left and may still return. */
   Map<String, PartitionList> reserved() {
     var reserved = new TreeMap<String, PartitionList>();
-    shares.forEach(
-        (member, share) -> {
-          PartitionList latest = share.reservedFrom(now);
-          Instant stored = share.reservedUntil();
-          // An earlier planner's clock may have been ahead.
-          var kept = stored == null || stored.isAfter(latest.reservedUntil()) ? latest : share;
-          if (!members.containsKey(member) && now.isBefore(kept.reservedUntil())) {
-            reserved.put(member, kept);
-          }
-        });
+    shares.forEach((member, share) -> {
+      PartitionList latest = share.reservedFrom(now);
+      Instant stored = share.reservedUntil();
+      // An earlier planner's clock may have been ahead.
+      var kept = stored == null || stored.isAfter(latest.reservedUntil()) ? latest : share;
+      if (!members.containsKey(member) && now.isBefore(kept.reservedUntil())) {
+        reserved.put(member, kept);
+      }
+    });
     return reserved;
   }
 
@@ -90,23 +89,21 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     next.values().forEach(share -> share.partitions().forEach(partitions::remove));
     Set<String> covered = out.isEmpty() ? Set.of() : listedBy(id -> !out.contains(id));
     var candidates = new HashMap<String, Assignment.Member>();
-    members.forEach(
-        (id, member) -> {
-          Set<String> known = member.partitions();
-          if (out.contains(id)) {
-            known = known.stream().filter(not(covered::contains)).collect(toSet());
-          }
-          var running = kept.getOrDefault(id, Set.of());
-          var current = new HashSet<>(shares.getOrDefault(id, PartitionList.EMPTY).partitions());
-          current.removeAll(sitOuts.returning());
-          candidates.put(id, new Assignment.Member(known, current, running));
-        });
+    members.forEach((id, member) -> {
+      Set<String> known = member.partitions();
+      if (out.contains(id)) {
+        known = known.stream().filter(not(covered::contains)).collect(toSet());
+      }
+      var running = kept.getOrDefault(id, Set.of());
+      var current = new HashSet<>(shares.getOrDefault(id, PartitionList.EMPTY).partitions());
+      current.removeAll(sitOuts.returning());
+      candidates.put(id, new Assignment.Member(known, current, running));
+    });
     var assigned = Assignment.of(set, partitions, candidates);
-    members.forEach(
-        (id, member) -> {
-          PartitionList previous = shares.getOrDefault(id, departed);
-          next.put(id, member.share(assigned.getOrDefault(id, Set.of()), previous));
-        });
+    members.forEach((id, member) -> {
+      PartitionList previous = shares.getOrDefault(id, departed);
+      next.put(id, member.share(assigned.getOrDefault(id, Set.of()), previous));
+    });
     return next;
   }
 

@@ -37,12 +37,11 @@ final class Successors {
     var queues = locks.stream().map(lock -> KeyRange.oldest(LockKeys.of(lock).queue(), 0)).toList();
     return bucket
         .rangesAsync(queues)
-        .thenApply(
-            results ->
-                IntStream.range(0, locks.size())
-                    .filter(i -> results.items().get(i).count() > 0)
-                    .mapToObj(locks::get)
-                    .collect(Collectors.toSet()))
+        .thenApply(results ->
+            IntStream.range(0, locks.size())
+                .filter(i -> results.items().get(i).count() > 0)
+                .mapToObj(locks::get)
+                .collect(Collectors.toSet()))
         .toCompletableFuture();
   }
 

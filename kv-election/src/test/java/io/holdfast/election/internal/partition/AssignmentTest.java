@@ -38,10 +38,9 @@ class AssignmentTest {
       Map<String, Set<String>> known,
       Map<String, Set<String>> current) {
     var members = new HashMap<String, Assignment.Member>();
-    known.forEach(
-        (id, names) ->
-            members.put(
-                id, new Assignment.Member(names, current.getOrDefault(id, Set.of()), Set.of())));
+    known.forEach((id, names) ->
+        members.put(
+            id, new Assignment.Member(names, current.getOrDefault(id, Set.of()), Set.of())));
     return Assignment.of(set, all, members);
   }
 
@@ -78,12 +77,11 @@ class AssignmentTest {
 
   private static int kept(Map<String, Set<String>> before, Map<String, Set<String>> after) {
     return after.entrySet().stream()
-        .mapToInt(
-            share ->
-                (int)
-                    share.getValue().stream()
-                        .filter(before.getOrDefault(share.getKey(), Set.of())::contains)
-                        .count())
+        .mapToInt(share ->
+            (int)
+                share.getValue().stream()
+                    .filter(before.getOrDefault(share.getKey(), Set.of())::contains)
+                    .count())
         .sum();
   }
 
@@ -101,11 +99,10 @@ class AssignmentTest {
   private static void assertEachAssignedOnce(
       Map<String, Set<String>> known, Map<String, Set<String>> shares, String seed) {
     var all = new HashSet<String>();
-    shares.forEach(
-        (member, share) -> {
-          assertTrue(known.get(member).containsAll(share), seed);
-          share.forEach(partition -> assertTrue(all.add(partition), seed));
-        });
+    shares.forEach((member, share) -> {
+      assertTrue(known.get(member).containsAll(share), seed);
+      share.forEach(partition -> assertTrue(all.add(partition), seed));
+    });
     assertEquals(
         known.values().stream().flatMap(Set::stream).collect(Collectors.toSet()), all, seed);
   }
@@ -137,10 +134,8 @@ class AssignmentTest {
       int even = all.size() / known.size();
       int[] had =
           known.keySet().stream()
-              .mapToInt(
-                  id ->
-                      (int)
-                          before.getOrDefault(id, Set.of()).stream().filter(all::contains).count())
+              .mapToInt(id ->
+                  (int) before.getOrDefault(id, Set.of()).stream().filter(all::contains).count())
               .toArray();
       long larger =
           Math.min(all.size() % known.size(), IntStream.of(had).filter(n -> n > even).count());

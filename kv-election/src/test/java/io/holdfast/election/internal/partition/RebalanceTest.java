@@ -377,11 +377,10 @@ class RebalanceTest {
 
     assertEquals(TENANTS, new HashSet<>(owners.keySet()));
     for (var worker : workers) {
-      worker.working.forEach(
-          (partition, term) ->
-              assertEquals(
-                  new Partitions.Owner(worker.worker.id(), worker.process.name(), term.epoch()),
-                  owners.get(partition)));
+      worker.working.forEach((partition, term) ->
+          assertEquals(
+              new Partitions.Owner(worker.worker.id(), worker.process.name(), term.epoch()),
+              owners.get(partition)));
     }
     assertEquals(Set.of(), get(reader.ownersAsync("tenant")).keySet());
   }

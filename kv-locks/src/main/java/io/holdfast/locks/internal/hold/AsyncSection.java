@@ -44,19 +44,18 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
   private void await(CompletableFuture<H> grant) {
     var unusedWithdrawal = result.whenComplete((value, error) -> grant.cancel(false));
     var unused =
-        grant.whenComplete(
-            (held, error) -> {
-              if (error != null) {
-                result.completeExceptionally(Waiting.causeOf(error));
-              } else if (result.isDone()) {
-                Acquirer.releaseUnclaimed(held);
-              } else if (!HoldWork.of(held).tryBegin()) {
-                result.completeExceptionally(HoldWork.of(held).notStarted());
-                Acquirer.releaseUnclaimed(held);
-              } else {
-                enter(held);
-              }
-            });
+        grant.whenComplete((held, error) -> {
+          if (error != null) {
+            result.completeExceptionally(Waiting.causeOf(error));
+          } else if (result.isDone()) {
+            Acquirer.releaseUnclaimed(held);
+          } else if (!HoldWork.of(held).tryBegin()) {
+            result.completeExceptionally(HoldWork.of(held).notStarted());
+            Acquirer.releaseUnclaimed(held);
+          } else {
+            enter(held);
+          }
+        });
   }
 
   private void enter(H held) {
@@ -64,10 +63,9 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     HoldWork.of(held).continueAsStage();
     var unusedRelease =
         Futures.printable(stage)
-            .whenComplete(
-                (value, error) -> {
-                  var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
-                });
+            .whenComplete((value, error) -> {
+              var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
+            });
     // Cancelling a stage need not stop its work, so a caller that leaves must not cancel it.
     held.onLost(reason -> cancel(stage));
   }

@@ -36,14 +36,13 @@ public final class AwaitedGrant<T> extends CompletableFuture<T> {
     var result = new AwaitedGrant<T>(enter);
     Futures.whenDone(result, () -> call.cancel(false));
     var unused =
-        call.whenComplete(
-            (granted, error) -> {
-              if (error != null) {
-                result.completeExceptionally(error);
-              } else if (!result.complete(granted)) {
-                releaseUnclaimed.accept(granted);
-              }
-            });
+        call.whenComplete((granted, error) -> {
+          if (error != null) {
+            result.completeExceptionally(error);
+          } else if (!result.complete(granted)) {
+            releaseUnclaimed.accept(granted);
+          }
+        });
     return result;
   }
 

@@ -59,13 +59,12 @@ public final class Eviction {
 
   private CompletionStage<Boolean> evict(Bucket bucket, Entry lock, List<Entry> all) {
     return (session.isPlain() ? purge(bucket, lock) : handOver(bucket, lock, all))
-        .thenApply(
-            evicted -> {
-              if (evicted) {
-                log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
-              }
-              return evicted;
-            });
+        .thenApply(evicted -> {
+          if (evicted) {
+            log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
+          }
+          return evicted;
+        });
   }
 
   private CompletionStage<Boolean> handOver(Bucket bucket, Entry lock, List<Entry> all) {
@@ -77,9 +76,8 @@ public final class Eviction {
       found.then(holder.notice(session.options.owner()));
       // The other permits of the same hold.
       all.stream()
-          .filter(
-              other ->
-                  !other.key().equals(lock.key()) && LockRecord.belongsTo(other, holder.attempt()))
+          .filter(other ->
+              !other.key().equals(lock.key()) && LockRecord.belongsTo(other, holder.attempt()))
           .forEach(other -> found.then(release.apply(other)));
     }
     return bucket
@@ -92,10 +90,9 @@ public final class Eviction {
     return bucket
         .purgeAsync(lock.key(), lock.revision())
         .thenApply(purged -> true)
-        .exceptionallyCompose(
-            error ->
-                Waiting.causeOf(error) instanceof WrongRevisionException
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(error));
+        .exceptionallyCompose(error ->
+            Waiting.causeOf(error) instanceof WrongRevisionException
+                ? CompletableFuture.completedStage(false)
+                : CompletableFuture.failedStage(error));
   }
 }

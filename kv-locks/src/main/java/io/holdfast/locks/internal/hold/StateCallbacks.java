@@ -91,12 +91,11 @@ public final class StateCallbacks {
   }
 
   public void onLost(Consumer<LossReason> listener) {
-    onState(
-        now -> {
-          if (now instanceof HoldState.Lost ended) {
-            listener.accept(ended.reason());
-          }
-        });
+    onState(now -> {
+      if (now instanceof HoldState.Lost ended) {
+        listener.accept(ended.reason());
+      }
+    });
   }
 
   public CompletionStage<LossReason> lost() {

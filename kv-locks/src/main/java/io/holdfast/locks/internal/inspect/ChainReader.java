@@ -41,16 +41,15 @@ public record ChainReader(Bucket bucket, String name) {
             mutexes.stream().filter(LockKeys::isValidName).map(mutex -> LockKeys.of(mutex).lock()));
     return bucket
         .entriesAsync(filters.toArray(String[]::new))
-        .thenCompose(
-            found -> {
-              var table = new LockTable(found.items());
-              if (mutexes.containsAll(mutexes(new WaitGraph(table).reachable(table.mutex(name))))) {
-                return CompletableFuture.completedStage(found);
-              }
-              Set<String> more = mutexes(table.locks());
-              more.addAll(mutexes);
-              return read(more, round + 1);
-            });
+        .thenCompose(found -> {
+          var table = new LockTable(found.items());
+          if (mutexes.containsAll(mutexes(new WaitGraph(table).reachable(table.mutex(name))))) {
+            return CompletableFuture.completedStage(found);
+          }
+          Set<String> more = mutexes(table.locks());
+          more.addAll(mutexes);
+          return read(more, round + 1);
+        });
   }
 
   private static Set<String> mutexes(Collection<LockState> locks) {

@@ -59,14 +59,13 @@ public final class LockTable {
       }
     }
     var all = new ArrayList<LockState>();
-    byId.forEach(
-        (id, parties) -> {
-          parties.holders().sort(OLDEST_FIRST);
-          parties.waiters().sort(OLDEST_FIRST);
-          all.add(
-              new LockState(
-                  LockKeys.decode(id.token()), id.kind(), parties.holders(), parties.waiters()));
-        });
+    byId.forEach((id, parties) -> {
+      parties.holders().sort(OLDEST_FIRST);
+      parties.waiters().sort(OLDEST_FIRST);
+      all.add(
+          new LockState(
+              LockKeys.decode(id.token()), id.kind(), parties.holders(), parties.waiters()));
+    });
     all.sort(Comparator.comparing(LockState::name).thenComparing(LockState::kind));
     this.locks = List.copyOf(all);
   }

@@ -87,11 +87,10 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public void keepAlive() {
-    session.postUrgent(
-        () -> {
-          keptAlive = true;
-          updateKeepAlive();
-        });
+    session.postUrgent(() -> {
+      keptAlive = true;
+      updateKeepAlive();
+    });
   }
 
   @Override
@@ -195,11 +194,10 @@ final class GrantedLease implements Lease, LeaseListener {
   @Override
   public void onLost(Consumer<LossReason> listener) {
     Consumer<LossReason> wrapped = session.context.around(listener);
-    session.post(
-        () -> {
-          lossListeners.add(wrapped);
-          notifyLoss();
-        });
+    session.post(() -> {
+      lossListeners.add(wrapped);
+      notifyLoss();
+    });
   }
 
   @Override
@@ -209,10 +207,9 @@ final class GrantedLease implements Lease, LeaseListener {
       validity.end(REVOKED);
     }
     var result = client.newRevocation();
-    session.post(
-        () -> {
-          var unused = lease.close().thenRun(() -> client.finish(result, lease.deleteFailure()));
-        });
+    session.post(() -> {
+      var unused = lease.close().thenRun(() -> client.finish(result, lease.deleteFailure()));
+    });
     return session.context.around(result);
   }
 

@@ -87,19 +87,17 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
 
   CompletableFuture<Group.Membership> join() {
     var visible = session.context.around(result);
-    session.post(
-        () -> {
-          if (!client.start(this)) {
-            stop();
+    session.post(() -> {
+      if (!client.start(this)) {
+        stop();
+      }
+    });
+    var unused =
+        visible.whenComplete((joined, error) -> {
+          if (error != null) {
+            session.post(() -> client.stop(this));
           }
         });
-    var unused =
-        visible.whenComplete(
-            (joined, error) -> {
-              if (error != null) {
-                session.post(() -> client.stop(this));
-              }
-            });
     return visible;
   }
 
@@ -398,11 +396,10 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   @Override
   public CompletableFuture<Void> leaveAsync() {
     var left = client.newRevocation();
-    session.post(
-        () -> {
-          client.stop(this);
-          var unused = closeAll(leases()).thenRun(() -> client.finish(left, deleteFailure()));
-        });
+    session.post(() -> {
+      client.stop(this);
+      var unused = closeAll(leases()).thenRun(() -> client.finish(left, deleteFailure()));
+    });
     return session.context.around(left);
   }
 

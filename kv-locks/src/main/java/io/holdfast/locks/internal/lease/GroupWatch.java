@@ -95,12 +95,11 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
   }
 
   Observation open() {
-    session.post(
-        () -> {
-          if (!client.start(this)) {
-            log.warn("Cannot observe group '{}': the lease client is closed", keys.name());
-          }
-        });
+    session.post(() -> {
+      if (!client.start(this)) {
+        log.warn("Cannot observe group '{}': the lease client is closed", keys.name());
+      }
+    });
     return this;
   }
 
@@ -277,20 +276,18 @@ final class GroupWatch implements Observation, LeaseClient.Activity, ReopeningWa
 
   private void dispatch() {
     delivering = true;
-    callbacks.execute(
-        () -> {
-          for (Runnable next = batch.peek(); next != null; next = batch.peek()) {
-            if (!closed) {
-              next.run();
-            }
-            batch.remove();
-          }
-          session.run(
-              () -> {
-                delivering = false;
-                deliver();
-              });
-        });
+    callbacks.execute(() -> {
+      for (Runnable next = batch.peek(); next != null; next = batch.peek()) {
+        if (!closed) {
+          next.run();
+        }
+        batch.remove();
+      }
+      session.run(() -> {
+        delivering = false;
+        deliver();
+      });
+    });
   }
 
   private void report(@Nullable Member before, @Nullable Member after) {

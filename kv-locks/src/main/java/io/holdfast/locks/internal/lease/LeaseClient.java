@@ -71,14 +71,13 @@ public final class LeaseClient implements Leases {
     session.post(() -> grant(ttl, result, true));
     CompletableFuture<Lease> visible = session.context.around(result);
     var unused =
-        visible.whenComplete(
-            (lease, error) -> {
-              if (error != null) {
-                // Withdraws the grant, or revokes it if it arrived while the caller gave up.
-                result.cancel(false);
-                var ignored = result.thenAccept(LeaseClient::revokeUnclaimed);
-              }
-            });
+        visible.whenComplete((lease, error) -> {
+          if (error != null) {
+            // Withdraws the grant, or revokes it if it arrived while the caller gave up.
+            result.cancel(false);
+            var ignored = result.thenAccept(LeaseClient::revokeUnclaimed);
+          }
+        });
     return visible;
   }
 
@@ -106,12 +105,11 @@ public final class LeaseClient implements Leases {
           }
           var granted = new GrantedLease(this, lease);
           granted.start();
-          session.runOutside(
-              () -> {
-                if (!result.complete(granted)) {
-                  revokeUnclaimed(granted);
-                }
-              });
+          session.runOutside(() -> {
+            if (!result.complete(granted)) {
+              revokeUnclaimed(granted);
+            }
+          });
         },
         retried -> {},
         error -> fail(result, error));

@@ -111,21 +111,19 @@ public final class HolderWatch implements Observation, ReopeningWatch.Listener {
   }
 
   private void notifyListener(Runnable call) {
-    callbacks.execute(
-        () -> {
-          if (!closed) {
-            calls.tell("a change of its holder", call);
-          }
-        });
+    callbacks.execute(() -> {
+      if (!closed) {
+        calls.tell("a change of its holder", call);
+      }
+    });
   }
 
   @Override
   public void close() {
     closed = true;
-    session.post(
-        () -> {
-          onClose.accept(this);
-          watch.stop();
-        });
+    session.post(() -> {
+      onClose.accept(this);
+      watch.stop();
+    });
   }
 }

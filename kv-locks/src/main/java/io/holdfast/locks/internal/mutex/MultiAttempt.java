@@ -130,13 +130,12 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
     var unsealed = new ArrayList<>(pending);
     next.leave(pending.isEmpty() ? sealed : () -> {});
     for (var each : pending) {
-      each.cancel(
-          () -> {
-            unsealed.remove(each);
-            if (unsealed.isEmpty()) {
-              sealed.run();
-            }
-          });
+      each.cancel(() -> {
+        unsealed.remove(each);
+        if (unsealed.isEmpty()) {
+          sealed.run();
+        }
+      });
     }
     pending.clear();
     request.taken().forEach(HeldLock::releaseUnclaimed);

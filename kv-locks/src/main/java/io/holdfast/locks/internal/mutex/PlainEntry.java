@@ -21,19 +21,18 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
   @Override
   public void publish(
       Bytes value, BooleanSupplier held, Runnable done, Consumer<@Nullable Throwable> failed) {
-    record.inTurn(
-        () ->
-            begin(
-                value,
-                held,
-                () -> {
-                  record.shown();
-                  done.run();
-                },
-                error -> {
-                  record.shown();
-                  failed.accept(error);
-                }));
+    record.inTurn(() ->
+        begin(
+            value,
+            held,
+            () -> {
+              record.shown();
+              done.run();
+            },
+            error -> {
+              record.shown();
+              failed.accept(error);
+            }));
   }
 
   private void begin(
@@ -84,10 +83,9 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
     var unused =
         lease
             .close()
-            .thenAccept(
-                alive -> {
-                  latest.cancel();
-                  done.accept(alive ? ReleaseOutcome.RELEASED : ReleaseOutcome.LOST);
-                });
+            .thenAccept(alive -> {
+              latest.cancel();
+              done.accept(alive ? ReleaseOutcome.RELEASED : ReleaseOutcome.LOST);
+            });
   }
 }

@@ -68,9 +68,8 @@ public record GroupKeys(String name, String prefix) {
     String key = key(id);
     return store
         .bucketAsync(Leases.BUCKET)
-        .thenCompose(
-            bucket ->
-                store.capabilities().ownedKeys() ? purge(bucket, key) : purgePlain(bucket, key));
+        .thenCompose(bucket ->
+            store.capabilities().ownedKeys() ? purge(bucket, key) : purgePlain(bucket, key));
   }
 
   private static CompletionStage<Boolean> purge(Bucket bucket, String key) {

@@ -79,11 +79,10 @@ public final class PlainRecord implements LeasedKey {
     return bucket
         .updateAsync(key, initial, expected, options(0, 0))
         .thenApply(revision -> replacedAt = revision)
-        .exceptionallyCompose(
-            error ->
-                Waiting.causeOf(error) instanceof WrongRevisionException
-                    ? bucket.createAsync(key, initial, options(0, 0))
-                    : CompletableFuture.failedStage(error));
+        .exceptionallyCompose(error ->
+            Waiting.causeOf(error) instanceof WrongRevisionException
+                ? bucket.createAsync(key, initial, options(0, 0))
+                : CompletableFuture.failedStage(error));
   }
 
   /**
@@ -176,20 +175,18 @@ public final class PlainRecord implements LeasedKey {
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
     return (purge ? bucket.purgeAsync(key, revision) : bucket.deleteAsync(key, revision))
         .thenApply(ended -> true)
-        .exceptionallyCompose(
-            error ->
-                Waiting.causeOf(error) instanceof WrongRevisionException
-                    ? endWhereItIs(bucket, instance)
-                    : CompletableFuture.failedStage(error));
+        .exceptionallyCompose(error ->
+            Waiting.causeOf(error) instanceof WrongRevisionException
+                ? endWhereItIs(bucket, instance)
+                : CompletableFuture.failedStage(error));
   }
 
   private CompletionStage<Boolean> endWhereItIs(Bucket bucket, LeaseRef instance) {
     return bucket
         .getAsync(key)
-        .thenCompose(
-            found ->
-                found.isPresent() && wrote(found.get())
-                    ? end(bucket, instance, found.get().revision())
-                    : CompletableFuture.completedStage(false));
+        .thenCompose(found ->
+            found.isPresent() && wrote(found.get())
+                ? end(bucket, instance, found.get().revision())
+                : CompletableFuture.completedStage(false));
   }
 }

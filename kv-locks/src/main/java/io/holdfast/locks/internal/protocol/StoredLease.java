@@ -25,21 +25,19 @@ public record StoredLease(
     for (Entry entry : entries) {
       entry
           .owner()
-          .ifPresent(
-              lease ->
-                  attached.computeIfAbsent(lease.key(), key -> new ArrayList<>()).add(entry.key()));
+          .ifPresent(lease ->
+              attached.computeIfAbsent(lease.key(), key -> new ArrayList<>()).add(entry.key()));
     }
     return entries.stream()
         .filter(entry -> LockKeys.isLease(entry.key()) && entry.ttl().isFinite())
-        .map(
-            entry ->
-                new StoredLease(
-                    entry.key(),
-                    LeaseRecord.ownerOf(entry),
-                    LockRecord.label(entry),
-                    Duration.ofNanos(entry.ttl().nanos()),
-                    Instant.EPOCH.plusNanos(entry.renewedEpochNanos()),
-                    attached.getOrDefault(entry.key(), List.of()).stream().sorted().toList()))
+        .map(entry ->
+            new StoredLease(
+                entry.key(),
+                LeaseRecord.ownerOf(entry),
+                LockRecord.label(entry),
+                Duration.ofNanos(entry.ttl().nanos()),
+                Instant.EPOCH.plusNanos(entry.renewedEpochNanos()),
+                attached.getOrDefault(entry.key(), List.of()).stream().sorted().toList()))
         .sorted(Comparator.comparing(StoredLease::owner).thenComparing(StoredLease::key))
         .toList();
   }

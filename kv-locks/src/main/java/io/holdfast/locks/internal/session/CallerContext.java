@@ -34,11 +34,10 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
     var next = new AtomicReference<T>();
     var begun = new AtomicBoolean();
     Runnable receiving =
-        wrapper.apply(
-            () -> {
-              begun.set(true);
-              receiver.accept(next.get());
-            });
+        wrapper.apply(() -> {
+          begun.set(true);
+          receiver.accept(next.get());
+        });
     return value -> {
       next.set(value);
       begun.set(false);
@@ -85,16 +84,14 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
       return future;
     }
     var unused =
-        future.whenComplete(
-            (value, error) ->
-                running.accept(
-                    () -> {
-                      if (error == null) {
-                        result.complete(value);
-                      } else {
-                        result.completeExceptionally(error);
-                      }
-                    }));
+        future.whenComplete((value, error) ->
+            running.accept(() -> {
+              if (error == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(error);
+              }
+            }));
     return result;
   }
 }

@@ -55,11 +55,10 @@ public final class LockBucket {
     // A store that connects in the background only assumes its capabilities until it has a reply.
     return store
         .bucketAsync(options.bucket())
-        .handle(
-            (bucket, failure) ->
-                failure == null || Waiting.causeOf(failure) instanceof NotFoundException
-                    ? open(store, options, store.capabilities())
-                    : CompletableFuture.<Bucket>failedStage(failure))
+        .handle((bucket, failure) ->
+            failure == null || Waiting.causeOf(failure) instanceof NotFoundException
+                ? open(store, options, store.capabilities())
+                : CompletableFuture.<Bucket>failedStage(failure))
         .thenCompose(opening -> opening);
   }
 
@@ -70,18 +69,16 @@ public final class LockBucket {
     int replicas = plain ? options.replicas().orElse(server.recommendedReplicas()) : 1;
     return openOrCreate(
             store, config(options.bucket(), ttl, replicas, server), options.replicas().isEmpty())
-        .thenCompose(
-            bucket ->
-                bucket
-                    .statusAsync()
-                    .thenApply(
-                        status -> {
-                          check(status.config(), ttl);
-                          if (plain) {
-                            checkSafeOnNats(status.config(), replicas, server);
-                          }
-                          return bucket;
-                        }));
+        .thenCompose(bucket ->
+            bucket
+                .statusAsync()
+                .thenApply(status -> {
+                  check(status.config(), ttl);
+                  if (plain) {
+                    checkSafeOnNats(status.config(), replicas, server);
+                  }
+                  return bucket;
+                }));
   }
 
   /** Returns whether locks expire through the bucket's TTL, as on plain NATS. */
@@ -104,20 +101,19 @@ public final class LockBucket {
       KeyValueStore store, BucketConfig config, boolean fewerReplicasAllowed) {
     return store
         .openOrCreateBucketAsync(config)
-        .exceptionallyCompose(
-            failure -> {
-              BucketConfig.Builder next = config.toBuilder();
-              if (config.maxBytes() < 0 && isNatsError(failure, MAX_BYTES_REQUIRED)) {
-                next.maxBytes(BOUNDED_BYTES);
-              } else if (fewerReplicasAllowed
-                  && config.replicas() > 1
-                  && TOO_MANY_REPLICAS.stream().anyMatch(code -> isNatsError(failure, code))) {
-                next.replicas(config.replicas() - 1);
-              } else {
-                return CompletableFuture.failedStage(failure);
-              }
-              return openOrCreate(store, next.build(), fewerReplicasAllowed);
-            });
+        .exceptionallyCompose(failure -> {
+          BucketConfig.Builder next = config.toBuilder();
+          if (config.maxBytes() < 0 && isNatsError(failure, MAX_BYTES_REQUIRED)) {
+            next.maxBytes(BOUNDED_BYTES);
+          } else if (fewerReplicasAllowed
+              && config.replicas() > 1
+              && TOO_MANY_REPLICAS.stream().anyMatch(code -> isNatsError(failure, code))) {
+            next.replicas(config.replicas() - 1);
+          } else {
+            return CompletableFuture.failedStage(failure);
+          }
+          return openOrCreate(store, next.build(), fewerReplicasAllowed);
+        });
   }
 
   /** Refuses the settings with which a NATS server can grant a lock twice. */

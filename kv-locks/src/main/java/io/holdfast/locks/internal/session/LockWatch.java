@@ -69,12 +69,11 @@ public final class LockWatch implements WatchListener {
   @Override
   public void onEntry(Entry entry) {
     try {
-      session.run(
-          () -> {
-            if (!closed) {
-              onEntry.accept(entry);
-            }
-          });
+      session.run(() -> {
+        if (!closed) {
+          onEntry.accept(entry);
+        }
+      });
     } catch (Error e) {
       // The store would only log it, and not deliver the entry again.
       session.failed(e);
@@ -83,12 +82,11 @@ public final class LockWatch implements WatchListener {
 
   @Override
   public void onSynced(long revision) {
-    session.run(
-        () -> {
-          if (!closed) {
-            onSynced.run();
-          }
-        });
+    session.run(() -> {
+      if (!closed) {
+        onSynced.run();
+      }
+    });
   }
 
   @Override

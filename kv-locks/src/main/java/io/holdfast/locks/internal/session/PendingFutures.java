@@ -51,10 +51,9 @@ public final class PendingFutures {
   public void end() {
     ended = true;
     List.copyOf(open.values())
-        .forEach(
-            promise ->
-                promise.completeExceptionally(
-                    new IndeterminateException(
-                        "the lock client was closed before the store had answered")));
+        .forEach(promise ->
+            promise.completeExceptionally(
+                new IndeterminateException(
+                    "the lock client was closed before the store had answered")));
   }
 }

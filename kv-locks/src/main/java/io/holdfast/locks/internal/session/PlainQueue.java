@@ -65,13 +65,12 @@ public final class PlainQueue {
   private void open() {
     var options = WatchOptions.matching(keys.lock(), keys.tickets()).withoutValues();
     // Posted, so that a store that answers at once does not call a waiter before it has joined.
-    session.post(
-        () -> {
-          if (!closed) {
-            watch = LockWatch.open(session, options, this::apply, this::synced, this::close);
-            session.afterUnlessClosed(IDLE_TIMEOUT, this::closeIfIdle);
-          }
-        });
+    session.post(() -> {
+      if (!closed) {
+        watch = LockWatch.open(session, options, this::apply, this::synced, this::close);
+        session.afterUnlessClosed(IDLE_TIMEOUT, this::closeIfIdle);
+      }
+    });
   }
 
   public void leave(Waiter waiter) {

@@ -466,14 +466,13 @@ public final class Session implements Supervisor.Client {
     // The caller has a future of its own, so that only the end of the work ends the reservation.
     var result = futures.track(new CompletableFuture<T>());
     var unused =
-        done.whenComplete(
-            (value, error) -> {
-              calls.unreserve();
-              runOutside(
-                  error == null
-                      ? () -> result.complete(value)
-                      : () -> result.completeExceptionally(error));
-            });
+        done.whenComplete((value, error) -> {
+          calls.unreserve();
+          runOutside(
+              error == null
+                  ? () -> result.complete(value)
+                  : () -> result.completeExceptionally(error));
+        });
     post(() -> work.accept(done));
     return context.around(result);
   }

@@ -85,15 +85,14 @@ final class SessionRequests {
       answer = CompletableFuture.failedStage(refused);
     }
     var unused =
-        answer.whenComplete(
-            (value, error) -> {
-              try {
-                lane.execute(
-                    error == null ? () -> sent.succeed(value, onValue) : () -> sent.fail(error));
-              } catch (Error e) {
-                supervisor.failed(e);
-              }
-            });
+        answer.whenComplete((value, error) -> {
+          try {
+            lane.execute(
+                error == null ? () -> sent.succeed(value, onValue) : () -> sent.fail(error));
+          } catch (Error e) {
+            supervisor.failed(e);
+          }
+        });
   }
 
   /** Returns the bucket if a request has opened it, or null. */

@@ -111,9 +111,8 @@ public final class TicketRemovals {
     /** Does not purge, because a bucket may deny that and a remaining ticket could be granted. */
     private void delete(FairLimiter.Permit permit) {
       var seal = Transaction.always();
-      removals.forEach(
-          each ->
-              seal.then(new Operation.Delete(each.ticket(), Headers.NONE, MarkerTimes.SETTLING)));
+      removals.forEach(each ->
+          seal.then(new Operation.Delete(each.ticket(), Headers.NONE, MarkerTimes.SETTLING)));
       session.request(
           bucket -> bucket.commitAsync(seal.build()),
           done -> {
@@ -140,10 +139,9 @@ public final class TicketRemovals {
 
     private void retry(FairLimiter.Permit permit, Throwable error) {
       permit.release();
-      drop(
-          removal ->
-              !session.cleanups.shouldRetry(removal.validity().ended(), error)
-                  || error instanceof NotFoundException);
+      drop(removal ->
+          !session.cleanups.shouldRetry(removal.validity().ended(), error)
+              || error instanceof NotFoundException);
       if (!removals.isEmpty()) {
         session.after(backoff.next(), this::submit);
       }

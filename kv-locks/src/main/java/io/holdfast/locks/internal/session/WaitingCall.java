@@ -98,11 +98,10 @@ public abstract class WaitingCall<T> {
     if (over) {
       session.calls.unreserve();
     } else {
-      session.post(
-          () -> {
-            session.calls.unreserve();
-            end(LockListener.Outcome.CANCELLED);
-          });
+      session.post(() -> {
+        session.calls.unreserve();
+        end(LockListener.Outcome.CANCELLED);
+      });
     }
   }
 
@@ -193,17 +192,16 @@ public abstract class WaitingCall<T> {
 
   /** Completes the future of an ended call, or runs {@code unclaimed} if the caller ended it. */
   protected final void deliver(Supplier<T> value, Runnable unclaimed) {
-    completer.execute(
-        () -> {
-          boolean claimed;
-          try {
-            claimed = result.complete(value.get());
-          } catch (RuntimeException e) {
-            claimed = result.completeExceptionally(e);
-          }
-          if (!claimed) {
-            unclaimed.run();
-          }
-        });
+    completer.execute(() -> {
+      boolean claimed;
+      try {
+        claimed = result.complete(value.get());
+      } catch (RuntimeException e) {
+        claimed = result.completeExceptionally(e);
+      }
+      if (!claimed) {
+        unclaimed.run();
+      }
+    });
   }
 }

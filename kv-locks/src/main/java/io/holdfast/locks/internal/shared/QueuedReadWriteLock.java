@@ -122,14 +122,13 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
     var unused =
         readUnder(writer, registry.session().options.leaseTtl(), reader -> reader)
             .start()
-            .whenComplete(
-                (reader, error) -> {
-                  if (error != null) {
-                    downgraded.completeExceptionally(error);
-                  } else {
-                    release(writer, () -> give(reader, downgraded));
-                  }
-                });
+            .whenComplete((reader, error) -> {
+              if (error != null) {
+                downgraded.completeExceptionally(error);
+              } else {
+                release(writer, () -> give(reader, downgraded));
+              }
+            });
     return downgraded;
   }
 

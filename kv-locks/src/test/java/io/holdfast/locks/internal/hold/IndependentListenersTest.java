@@ -19,10 +19,9 @@ class IndependentListenersTest {
     try (var scheduler = ThreadScheduler.create("test")) {
       var callbacks = new StateCallbacks("term", scheduler, scheduler);
       callbacks.onState(now -> mayReturn.join());
-      callbacks.onState(
-          now -> {
-            throw new IllegalStateException("a listener fails");
-          });
+      callbacks.onState(now -> {
+        throw new IllegalStateException("a listener fails");
+      });
       callbacks.onState(received::add);
 
       callbacks.publish(new HoldState.Released());

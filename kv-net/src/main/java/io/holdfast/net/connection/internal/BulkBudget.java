@@ -75,12 +75,11 @@ public final class BulkBudget {
             return;
           }
           start(work)
-              .whenComplete(
-                  (value, failure) -> {
-                    // Completing the result sends the reply, so the backlog includes it.
-                    Futures.settle(result, value, failure);
-                    release.execute(slot::release);
-                  });
+              .whenComplete((value, failure) -> {
+                // Completing the result sends the reply, so the backlog includes it.
+                Futures.settle(result, value, failure);
+                release.execute(slot::release);
+              });
         });
     return result;
   }

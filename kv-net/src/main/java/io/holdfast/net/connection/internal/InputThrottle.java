@@ -31,13 +31,12 @@ public final class InputThrottle {
   public void track(int bytes, CompletionStage<?> write) {
     long charge = Math.max(MIN_WRITE_BYTES, bytes);
     writeBytes.addAndGet(charge);
-    write.whenComplete(
-        (result, failure) -> {
-          long before = writeBytes.getAndAdd(-charge);
-          if (before >= MAX_WRITE_BYTES && before - charge < MAX_WRITE_BYTES) {
-            loop.execute(this::resumeIfPossible);
-          }
-        });
+    write.whenComplete((result, failure) -> {
+      long before = writeBytes.getAndAdd(-charge);
+      if (before >= MAX_WRITE_BYTES && before - charge < MAX_WRITE_BYTES) {
+        loop.execute(this::resumeIfPossible);
+      }
+    });
   }
 
   /**

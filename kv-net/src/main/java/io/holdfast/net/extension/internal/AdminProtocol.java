@@ -14,12 +14,11 @@ public final class AdminProtocol {
   private AdminProtocol() {}
 
   public static Bytes encode(QuotaStatus status) {
-    return JsonBody.of(
-        body ->
-            body.number("used", status.used())
-                .number("quota", status.quota())
-                .flag("default", status.isDefault())
-                .optionalNumber("heap", status.heap(), 0));
+    return JsonBody.of(body ->
+        body.number("used", status.used())
+            .number("quota", status.quota())
+            .flag("default", status.isDefault())
+            .optionalNumber("heap", status.heap(), 0));
   }
 
   public static QuotaStatus quota(JsonFields fields) {

@@ -58,21 +58,19 @@ public final class BackupSessions {
     String id = UUID.randomUUID().toString();
     return store
         .capture()
-        .thenApply(
-            state -> {
-              Bytes reply =
-                  JsonBody.of(body -> body.text("id", id).number("estimated_bytes", estimate()));
-              var stream = new BackupStream(idleTimeout);
-              streams.put(id, stream);
-              workers.execute(() -> send(id, stream, state));
-              return reply;
-            })
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure != null) {
-                end(id);
-              }
-            });
+        .thenApply(state -> {
+          Bytes reply =
+              JsonBody.of(body -> body.text("id", id).number("estimated_bytes", estimate()));
+          var stream = new BackupStream(idleTimeout);
+          streams.put(id, stream);
+          workers.execute(() -> send(id, stream, state));
+          return reply;
+        })
+        .whenComplete((reply, failure) -> {
+          if (failure != null) {
+            end(id);
+          }
+        });
   }
 
   private long estimate() {

@@ -34,14 +34,13 @@ public final class RestartJson {
       return List.of();
     }
     return fields.objects(FIELD).stream()
-        .map(
-            node ->
-                new RestartReport(
-                    node.text("node"),
-                    node.texts("unreachable"),
-                    node.text("refusal"),
-                    new Trust(node.texts("chain"), node.texts("cas")),
-                    new Trust(node.texts("next_chain"), node.texts("next_cas"))))
+        .map(node ->
+            new RestartReport(
+                node.text("node"),
+                node.texts("unreachable"),
+                node.text("refusal"),
+                new Trust(node.texts("chain"), node.texts("cas")),
+                new Trust(node.texts("next_chain"), node.texts("next_cas"))))
         .toList();
   }
 }

@@ -30,18 +30,16 @@ public class ApplyLockStressTest {
   @Actor
   public void apply() {
     try {
-      turn.apply(
-          () -> {
-            value++;
-            value++;
-            throw new IllegalStateException("step failed");
-          });
+      turn.apply(() -> {
+        value++;
+        value++;
+        throw new IllegalStateException("step failed");
+      });
     } catch (IllegalStateException expected) {
-      turn.apply(
-          () -> {
-            value++;
-            return value++;
-          });
+      turn.apply(() -> {
+        value++;
+        return value++;
+      });
     }
   }
 

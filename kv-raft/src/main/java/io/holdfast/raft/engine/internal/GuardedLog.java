@@ -56,15 +56,14 @@ public final class GuardedLog {
   }
 
   public boolean truncateAfter(long lastKept) {
-    return write(
-        () -> {
-          if (lastKept < log.firstIndex() - 1 && log.firstIndex() <= compactableBefore) {
-            // A blocked write has already done the compaction that is queued behind this call.
-            log.reset(lastKept + 1);
-          } else {
-            log.truncateAfter(lastKept);
-          }
-        });
+    return write(() -> {
+      if (lastKept < log.firstIndex() - 1 && log.firstIndex() <= compactableBefore) {
+        // A blocked write has already done the compaction that is queued behind this call.
+        log.reset(lastKept + 1);
+      } else {
+        log.truncateAfter(lastKept);
+      }
+    });
   }
 
   public boolean reset(long nextIndex) {
@@ -73,15 +72,14 @@ public final class GuardedLog {
 
   private boolean write(Runnable step) {
     try {
-      space.retry(
-          repeated -> {
-            if (repeated) {
-              // A snapshot can cover entries that are still queued, and these must continue the
-              // log.
-              log.truncateBefore(Math.min(compactableBefore, log.lastIndex() + 1));
-            }
-            step.run();
-          });
+      space.retry(repeated -> {
+        if (repeated) {
+          // A snapshot can cover entries that are still queued, and these must continue the
+          // log.
+          log.truncateBefore(Math.min(compactableBefore, log.lastIndex() + 1));
+        }
+        step.run();
+      });
       return true;
     } catch (DiskFullException closing) {
       return false;

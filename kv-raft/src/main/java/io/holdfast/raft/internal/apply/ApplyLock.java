@@ -36,11 +36,10 @@ final class ApplyLock {
 
   /** Like {@link #apply}, for a step without a result. */
   void run(Runnable step) {
-    apply(
-        () -> {
-          step.run();
-          return true;
-        });
+    apply(() -> {
+      step.run();
+      return true;
+    });
   }
 
   /** Runs a query between two steps. */

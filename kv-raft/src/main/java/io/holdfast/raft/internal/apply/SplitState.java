@@ -46,11 +46,10 @@ final class SplitState {
     var unused =
         oneRelease
             .apply(voters)
-            .thenCompose(
-                same ->
-                    same
-                        ? notifyPeers(at, voters).thenRun(() -> stopThisNode(at.index()))
-                        : CompletableFuture.completedFuture(null))
+            .thenCompose(same ->
+                same
+                    ? notifyPeers(at, voters).thenRun(() -> stopThisNode(at.index()))
+                    : CompletableFuture.completedFuture(null))
             .whenComplete((done, failure) -> running.set(false));
   }
 

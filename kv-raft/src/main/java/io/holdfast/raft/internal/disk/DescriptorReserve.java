@@ -67,22 +67,20 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
   @Override
   public void createFolder(Path folder) throws IOException {
     var unused =
-        insist(
-            () -> {
-              super.createFolder(folder);
-              return folder;
-            });
+        insist(() -> {
+          super.createFolder(folder);
+          return folder;
+        });
     refill();
   }
 
   @Override
   public void syncFolder(Path folder) throws IOException {
     var unused =
-        insist(
-            () -> {
-              super.syncFolder(folder);
-              return folder;
-            });
+        insist(() -> {
+          super.syncFolder(folder);
+          return folder;
+        });
     refill();
   }
 
@@ -94,11 +92,10 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
       public void read(ByteBuffer into, long position) throws IOException {
         int start = into.position();
         var unused =
-            insist(
-                () -> {
-                  super.read(into.position(start), position);
-                  return into;
-                });
+            insist(() -> {
+              super.read(into.position(start), position);
+              return into;
+            });
       }
 
       @Override

@@ -58,16 +58,14 @@ public final class WaitingDisk extends ForwardingDisk implements AutoCloseable {
       return;
     }
     try {
-      wait.retry(
-          repeated -> {
-            try {
-              change.run(repeated);
-            } catch (NoSpaceException e) {
-              throw new DiskFullException(
-                  ServerMessages.NO_SPACE + " to change " + file + ": free space to resume writes",
-                  e);
-            }
-          });
+      wait.retry(repeated -> {
+        try {
+          change.run(repeated);
+        } catch (NoSpaceException e) {
+          throw new DiskFullException(
+              ServerMessages.NO_SPACE + " to change " + file + ": free space to resume writes", e);
+        }
+      });
     } catch (DiskFullException closing) {
       throw new NoSpaceException(ServerMessages.NO_SPACE + " left for " + file, closing);
     }

@@ -50,12 +50,11 @@ public final class RestoredCluster {
     nodes.add(node(options.self(), new Member(1, 0), options.own()));
     options
         .nodes()
-        .forEach(
-            (name, address) -> {
-              if (!name.equals(options.self())) {
-                nodes.add(node(name, new Member(nodes.size() + 1, 1), address));
-              }
-            });
+        .forEach((name, address) -> {
+          if (!name.equals(options.self())) {
+            nodes.add(node(name, new Member(nodes.size() + 1, 1), address));
+          }
+        });
     return new Roster(0, nodes.size() + 1, nodes);
   }
 

@@ -139,13 +139,12 @@ public final class TwinCheck {
 
   private CompletableFuture<Void> ask(ClusterNode at, Consumer<PeerView> ofThisCluster) {
     return node.inquire(at)
-        .thenAccept(
-            text -> {
-              PeerView view = PeerView.parse(text);
-              if (view != null && view.cluster().equals(node.clusterId())) {
-                ofThisCluster.accept(view);
-              }
-            });
+        .thenAccept(text -> {
+          PeerView view = PeerView.parse(text);
+          if (view != null && view.cluster().equals(node.clusterId())) {
+            ofThisCluster.accept(view);
+          }
+        });
   }
 
   private void report(ClusterNode other) {

@@ -29,18 +29,17 @@ final class FirstInquiry {
       NettyLink link, InetSocketAddress address, int attempts) {
     long start = System.nanoTime();
     return link.inquire(address, Introduction.QUESTION)
-        .thenCompose(
-            text -> {
-              boolean timedOut =
-                  text.isEmpty() && System.nanoTime() - start >= SHORTEST_TIMEOUT.toNanos();
-              if (!timedOut || attempts == 1) {
-                return CompletableFuture.completedFuture(text);
-              }
-              log.info(
-                  "Checking for a running cluster: {}:{} has not answered, so asking again",
-                  address.getHostString(),
-                  address.getPort());
-              return send(link, address, attempts - 1);
-            });
+        .thenCompose(text -> {
+          boolean timedOut =
+              text.isEmpty() && System.nanoTime() - start >= SHORTEST_TIMEOUT.toNanos();
+          if (!timedOut || attempts == 1) {
+            return CompletableFuture.completedFuture(text);
+          }
+          log.info(
+              "Checking for a running cluster: {}:{} has not answered, so asking again",
+              address.getHostString(),
+              address.getPort());
+          return send(link, address, attempts - 1);
+        });
   }
 }

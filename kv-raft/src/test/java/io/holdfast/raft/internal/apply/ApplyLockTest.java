@@ -29,15 +29,13 @@ class ApplyLockTest {
     var goOn = new CountDownLatch(1);
     var order = new ArrayList<String>();
     var apply =
-        new Thread(
-            () ->
-                turn.apply(
-                    () -> {
-                      applying.countDown();
-                      await(goOn);
-                      order.add("applied");
-                      return "";
-                    }));
+        new Thread(() ->
+            turn.apply(() -> {
+              applying.countDown();
+              await(goOn);
+              order.add("applied");
+              return "";
+            }));
     apply.start();
     applying.await();
 
@@ -54,11 +52,10 @@ class ApplyLockTest {
   void shouldDelayAReadFromTheApplyThreadUntilTheEntryIsApplied() {
     var order = new ArrayList<String>();
 
-    turn.apply(
-        () -> {
-          turn.query(() -> order.add("looked"));
-          return order.add("applied");
-        });
+    turn.apply(() -> {
+      turn.query(() -> order.add("looked"));
+      return order.add("applied");
+    });
 
     assertEquals(List.of("applied", "looked"), order);
   }
@@ -67,16 +64,14 @@ class ApplyLockTest {
   void shouldCompleteAllReadsWhenOneThrowsAnError() {
     var failed = new ArrayList<CompletableFuture<String>>();
 
-    turn.apply(
-        () -> {
-          failed.add(
-              turn.query(
-                  () -> {
-                    throw new AssertionError("planted");
-                  }));
-          failed.add(turn.query(() -> "seen"));
-          return "";
-        });
+    turn.apply(() -> {
+      failed.add(
+          turn.query(() -> {
+            throw new AssertionError("planted");
+          }));
+      failed.add(turn.query(() -> "seen"));
+      return "";
+    });
 
     assertThrows(CompletionException.class, failed.get(0)::join);
     assertEquals("seen", failed.get(1).getNow("not yet"));
@@ -89,11 +84,10 @@ class ApplyLockTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            turn.apply(
-                () -> {
-                  asked.add(turn.query(() -> "seen"));
-                  throw new IllegalStateException("step failed");
-                }));
+            turn.apply(() -> {
+              asked.add(turn.query(() -> "seen"));
+              throw new IllegalStateException("step failed");
+            }));
 
     assertEquals("seen", asked.get(0).getNow("not yet"));
   }
@@ -101,10 +95,9 @@ class ApplyLockTest {
   @Test
   void shouldReportAFailedReadAndContinue() {
     var failed =
-        turn.query(
-            () -> {
-              throw new IllegalStateException("look failed");
-            });
+        turn.query(() -> {
+          throw new IllegalStateException("look failed");
+        });
 
     assertThrows(CompletionException.class, failed::join);
     assertEquals(1, turn.query(() -> 1).join());

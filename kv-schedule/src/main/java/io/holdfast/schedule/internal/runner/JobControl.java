@@ -31,11 +31,10 @@ public record JobControl(KeyValueStore store, String bucket) {
         .bucketAsync(bucket)
         .thenCompose(opened -> opened.entriesAsync(JobState.ALL))
         .thenApply(found -> JobState.groupByJob(found.items()))
-        .exceptionallyCompose(
-            error ->
-                isNotFound(error)
-                    ? CompletableFuture.completedStage(List.of())
-                    : CompletableFuture.failedStage(error))
+        .exceptionallyCompose(error ->
+            isNotFound(error)
+                ? CompletableFuture.completedStage(List.of())
+                : CompletableFuture.failedStage(error))
         .toCompletableFuture();
   }
 
@@ -49,19 +48,17 @@ public record JobControl(KeyValueStore store, String bucket) {
   /** Deletes a job's keys. The job may be unknown, because every process forgets it. */
   public CompletableFuture<Void> forget(String job) {
     return change(job, state -> Optional.of(state.forget()))
-        .exceptionallyCompose(
-            error ->
-                isNotFound(error)
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(error));
+        .exceptionallyCompose(error ->
+            isNotFound(error)
+                ? CompletableFuture.completedStage(null)
+                : CompletableFuture.failedStage(error));
   }
 
   private CompletionStage<Bucket> open(String job) {
     return store
         .bucketAsync(bucket)
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedStage(isNotFound(error) ? unknown(job, bucket) : error));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedStage(isNotFound(error) ? unknown(job, bucket) : error));
   }
 
   private static boolean isNotFound(Throwable error) {
@@ -80,29 +77,26 @@ public record JobControl(KeyValueStore store, String bucket) {
   private static CompletionStage<Void> change(
       Bucket bucket, String job, Function<JobState, Optional<Transaction>> change) {
     return state(bucket, job)
-        .thenCompose(
-            state ->
-                change
-                    .apply(state)
-                    .map(bucket::commitAsync)
-                    .orElseGet(() -> CompletableFuture.completedStage(null)))
-        .thenCompose(
-            result ->
-                result instanceof Transaction.Result.Refused
-                    ? change(bucket, job, change)
-                    : CompletableFuture.completedStage(null));
+        .thenCompose(state ->
+            change
+                .apply(state)
+                .map(bucket::commitAsync)
+                .orElseGet(() -> CompletableFuture.completedStage(null)))
+        .thenCompose(result ->
+            result instanceof Transaction.Result.Refused
+                ? change(bucket, job, change)
+                : CompletableFuture.completedStage(null));
   }
 
   private static CompletionStage<JobState> state(Bucket bucket, String job) {
     return bucket
         .entriesAsync(JobState.filter(job))
-        .thenApply(
-            found -> {
-              var state = new JobState(job, found.items());
-              if (!state.isKnown()) {
-                throw unknown(job, bucket.name());
-              }
-              return state;
-            });
+        .thenApply(found -> {
+          var state = new JobState(job, found.items());
+          if (!state.isKnown()) {
+            throw unknown(job, bucket.name());
+          }
+          return state;
+        });
   }
 }

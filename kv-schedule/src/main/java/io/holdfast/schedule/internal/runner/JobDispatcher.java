@@ -61,12 +61,11 @@ public final class JobDispatcher implements TermListener {
    */
   @Override
   public void onRevoked(Leadership term, Revocation reason) {
-    mailbox.run(
-        () -> {
-          if (leading == term) {
-            stop();
-          }
-        });
+    mailbox.run(() -> {
+      if (leading == term) {
+        stop();
+      }
+    });
   }
 
   private void stop() {

@@ -88,15 +88,14 @@ final class JobRegistrar {
     comparisonNanos = nanos() + INTERVAL.toNanos();
     var stored = new HashMap<String, List<Entry>>();
     schedules.forEach(entry -> stored.put(JobState.jobOf(entry.key()), List.of(entry)));
-    runners.forEach(
-        (job, runner) -> {
-          JobSpec spec = runner.definition();
-          var state = new JobState(job, stored.getOrDefault(job, List.of()));
-          runner.observe(state);
-          if (spec != null && !state.hasSchedule(spec.ticks())) {
-            pending.add(job);
-          }
-        });
+    runners.forEach((job, runner) -> {
+      JobSpec spec = runner.definition();
+      var state = new JobState(job, stored.getOrDefault(job, List.of()));
+      runner.observe(state);
+      if (spec != null && !state.hasSchedule(spec.ticks())) {
+        pending.add(job);
+      }
+    });
   }
 
   private void update(Bucket opened, String job, JobState state) {
@@ -129,22 +128,20 @@ final class JobRegistrar {
     long number = ++requests;
     resumeNanos = nanos() + Supervisor.REPLY_TIMEOUT.toNanos();
     var unused =
-        request.whenComplete(
-            (value, error) ->
-                mailbox.execute(
-                    () -> {
-                      if (number != requests) {
-                        return;
-                      }
-                      if (error != null) {
-                        bucket = null;
-                        resumeNanos = nanos() + failures.failed(error).toNanos();
-                        return;
-                      }
-                      resumeNanos = nanos();
-                      onValue.accept(value);
-                      advance();
-                    }));
+        request.whenComplete((value, error) ->
+            mailbox.execute(() -> {
+              if (number != requests) {
+                return;
+              }
+              if (error != null) {
+                bucket = null;
+                resumeNanos = nanos() + failures.failed(error).toNanos();
+                return;
+              }
+              resumeNanos = nanos();
+              onValue.accept(value);
+              advance();
+            }));
   }
 
   /** Ignores the active request and sends no more. */

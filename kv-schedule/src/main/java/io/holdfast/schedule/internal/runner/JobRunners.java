@@ -57,21 +57,20 @@ public final class JobRunners {
     // The caller sees a registry's refusal. An earlier removal may still delete these meters.
     var unused = listener(job);
     Instant now = options.scheduler().clock().wallTime();
-    mailbox.execute(
-        () -> {
-          JobRunner present = runners.get(job.name());
-          if (present != null) {
-            present.redefine(job, now);
-          } else if (!draining) {
-            var runner = new JobRunner(job, now, options, mailbox, slots, listener(job), outcomes);
-            runners.put(job.name(), runner);
-            JobTerm term = terms.apply(job.name());
-            if (term != null) {
-              runner.lead(term);
-            }
-          }
-          registrar.changed(job.name());
-        });
+    mailbox.execute(() -> {
+      JobRunner present = runners.get(job.name());
+      if (present != null) {
+        present.redefine(job, now);
+      } else if (!draining) {
+        var runner = new JobRunner(job, now, options, mailbox, slots, listener(job), outcomes);
+        runners.put(job.name(), runner);
+        JobTerm term = terms.apply(job.name());
+        if (term != null) {
+          runner.lead(term);
+        }
+      }
+      registrar.changed(job.name());
+    });
   }
 
   private JobListener listener(JobSpec job) {
@@ -115,11 +114,10 @@ public final class JobRunners {
    * @param locks provides the drain locks of active runs
    */
   public CompletableFuture<Void> drain(Locks locks) {
-    mailbox.run(
-        () -> {
-          draining = true;
-          registrar.stop();
-        });
+    mailbox.run(() -> {
+      draining = true;
+      registrar.stop();
+    });
     return all(runner -> runner.drain(locks));
   }
 
@@ -130,12 +128,11 @@ public final class JobRunners {
 
   private CompletableFuture<Void> all(Function<JobRunner, CompletableFuture<Void>> step) {
     var done = new CompletableFuture<Void>();
-    mailbox.run(
-        () -> {
-          var each =
-              List.copyOf(runners.values()).stream().map(step).toArray(CompletableFuture<?>[]::new);
-          var unused = CompletableFuture.allOf(each).thenRun(() -> done.complete(null));
-        });
+    mailbox.run(() -> {
+      var each =
+          List.copyOf(runners.values()).stream().map(step).toArray(CompletableFuture<?>[]::new);
+      var unused = CompletableFuture.allOf(each).thenRun(() -> done.complete(null));
+    });
     return done;
   }
 

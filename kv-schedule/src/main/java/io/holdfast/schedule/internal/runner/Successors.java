@@ -20,10 +20,9 @@ public final class Successors {
   public static CompletionStage<Boolean> respectDrainLocks(Bucket bucket) {
     return bucket
         .entriesAsync(LockKeys.of(JobReport.ELECTION).tickets())
-        .thenApply(
-            tickets ->
-                !tickets.items().isEmpty()
-                    && tickets.items().stream()
-                        .noneMatch(ticket -> ticket.value().equals(Bytes.EMPTY)));
+        .thenApply(tickets ->
+            !tickets.items().isEmpty()
+                && tickets.items().stream()
+                    .noneMatch(ticket -> ticket.value().equals(Bytes.EMPTY)));
   }
 }

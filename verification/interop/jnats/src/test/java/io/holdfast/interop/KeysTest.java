@@ -68,16 +68,15 @@ class KeysTest extends JnatsTest {
     }
     var writing = new AtomicBoolean(true);
     var writer =
-        new Thread(
-            () -> {
-              for (int i = 0; writing.get(); i++) {
-                try {
-                  kv.put("k." + i % 10, i);
-                } catch (Exception e) {
-                  throw new IllegalStateException("put " + i, e);
-                }
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; writing.get(); i++) {
+            try {
+              kv.put("k." + i % 10, i);
+            } catch (Exception e) {
+              throw new IllegalStateException("put " + i, e);
+            }
+          }
+        });
     writer.start();
     try {
       for (int round = 0; round < 3; round++) {

@@ -42,12 +42,11 @@ public final class HoldfastQueueClient implements QueueClient {
     this.bucketName = bucketName;
     store = RemoteStore.connect(server.meters(meters).build());
     locks = Locks.on(store, options -> options.bucket(bucketName));
-    locks.onLease(
-        state -> {
-          if (state instanceof HoldState.Lost) {
-            leasesLost.incrementAndGet();
-          }
-        });
+    locks.onLease(state -> {
+      if (state instanceof HoldState.Lost) {
+        leasesLost.incrementAndGet();
+      }
+    });
   }
 
   @Override
@@ -74,17 +73,15 @@ public final class HoldfastQueueClient implements QueueClient {
           case READERS -> locks.readWriteLock(name).readLock().acquireAsync(timeout);
         };
     return acquired
-        .thenCompose(
-            hold -> {
-              granted.run();
-              return hold.releaseAsync();
-            })
-        .thenAccept(
-            outcome -> {
-              if (outcome == ReleaseOutcome.LOST) {
-                throw new IllegalStateException("lock '" + name + "' was lost while it was held");
-              }
-            });
+        .thenCompose(hold -> {
+          granted.run();
+          return hold.releaseAsync();
+        })
+        .thenAccept(outcome -> {
+          if (outcome == ReleaseOutcome.LOST) {
+            throw new IllegalStateException("lock '" + name + "' was lost while it was held");
+          }
+        });
   }
 
   /** Counts tickets with a condition on their prefix; see docs/contributing/lock-protocol.md. */

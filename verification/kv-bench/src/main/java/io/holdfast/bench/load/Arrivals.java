@@ -112,14 +112,13 @@ final class Arrivals {
             lockOfCaller.apply(caller),
             timeout,
             () -> inTime.set(System.nanoTime() - deadline <= 0))
-        .handle(
-            (done, error) -> {
-              if (error == null && inTime.get()) {
-                succeeded.run();
-              }
-              idleCallers.addFirst(caller);
-              return unfinished.decrementAndGet();
-            });
+        .handle((done, error) -> {
+          if (error == null && inTime.get()) {
+            succeeded.run();
+          }
+          idleCallers.addFirst(caller);
+          return unfinished.decrementAndGet();
+        });
   }
 
   /** Counts the events of a period that begins after a ramp. Thread-safe. */

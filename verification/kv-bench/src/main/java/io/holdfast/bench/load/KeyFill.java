@@ -27,13 +27,12 @@ public final class KeyFill {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
       BenchClient client = clients.get(caller % clients.size());
-      tasks.add(
-          () -> {
-            for (int i = next.getAndIncrement(); i < keys; i = next.getAndIncrement()) {
-              client.put(names.apply(i), value);
-            }
-            return true;
-          });
+      tasks.add(() -> {
+        for (int i = next.getAndIncrement(); i < keys; i = next.getAndIncrement()) {
+          client.put(names.apply(i), value);
+        }
+        return true;
+      });
     }
     try (var callers = new CallerPool(CALLERS)) {
       callers.run(tasks, MAX_DURATION);

@@ -120,15 +120,14 @@ public final class QueueLoad implements Load {
     Map<Metric, Double> figures = new EnumMap<>(full.figures());
     baseline
         .figures()
-        .forEach(
-            (figure, value) -> {
-              switch (figure) {
-                case RATE -> figures.put(Metric.BASELINE_RATE, value);
-                case BYTES_PER_GRANT -> figures.put(Metric.BASELINE_BYTES_PER_GRANT, value);
-                case CPU_PER_GRANT -> figures.put(Metric.BASELINE_CPU_PER_GRANT, value);
-                default -> {}
-              }
-            });
+        .forEach((figure, value) -> {
+          switch (figure) {
+            case RATE -> figures.put(Metric.BASELINE_RATE, value);
+            case BYTES_PER_GRANT -> figures.put(Metric.BASELINE_BYTES_PER_GRANT, value);
+            case CPU_PER_GRANT -> figures.put(Metric.BASELINE_CPU_PER_GRANT, value);
+            default -> {}
+          }
+        });
     divide(figures, Metric.BYTES_PER_GRANT, Metric.BASELINE_BYTES_PER_GRANT, Metric.BYTES_RATIO);
     divide(figures, Metric.CPU_PER_GRANT, Metric.BASELINE_CPU_PER_GRANT, Metric.CPU_RATIO);
     return new RoundResult(figures, full.firstError());

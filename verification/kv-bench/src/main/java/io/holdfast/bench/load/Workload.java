@@ -175,10 +175,9 @@ public enum Workload {
     return Arrays.stream(values())
         .filter(one -> one.word.equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'" + word + "' is not a workload; expected one of " + allWords()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + word + "' is not a workload; expected one of " + allWords()));
   }
 
   private static String allWords() {

@@ -73,25 +73,23 @@ public final class TextReport implements Report {
     server
         .figure(Metric.RETRIES)
         .filter(retries -> retries.max() > 0)
-        .ifPresent(
-            retries ->
-                out.println(
-                    "  "
-                        + server.server()
-                        + ": "
-                        + Numbers.number(retries.median())
-                        + " rejected attempts per success"));
+        .ifPresent(retries ->
+            out.println(
+                "  "
+                    + server.server()
+                    + ": "
+                    + Numbers.number(retries.median())
+                    + " rejected attempts per success"));
     server
         .figure(Metric.TWO_HOLDERS)
         .filter(twice -> twice.max() > 0)
-        .ifPresent(
-            twice ->
-                out.println(
-                    "  "
-                        + server.server()
-                        + ": TWO HOLDERS AT ONCE, up to "
-                        + Numbers.number(twice.max())
-                        + " times per round"));
+        .ifPresent(twice ->
+            out.println(
+                "  "
+                    + server.server()
+                    + ": TWO HOLDERS AT ONCE, up to "
+                    + Numbers.number(twice.max())
+                    + " times per round"));
     if (server.errors() > 0) {
       out.println(
           "  "
@@ -110,14 +108,13 @@ public final class TextReport implements Report {
   private static String usage(ServerResult server) {
     return server
         .figure(Metric.SERVER_CPU)
-        .map(
-            cpu ->
-                Numbers.number(cpu.median())
-                    + " + "
-                    + median(server, Metric.CLIENT_CPU)
-                    + ", "
-                    + median(server, Metric.SERVER_MEMORY)
-                    + " MiB")
+        .map(cpu ->
+            Numbers.number(cpu.median())
+                + " + "
+                + median(server, Metric.CLIENT_CPU)
+                + ", "
+                + median(server, Metric.SERVER_MEMORY)
+                + " MiB")
         .orElse("");
   }
 

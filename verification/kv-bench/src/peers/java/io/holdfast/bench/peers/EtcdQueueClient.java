@@ -44,11 +44,10 @@ final class EtcdQueueClient implements QueueClient {
   @Override
   public CompletableFuture<?> enqueue(String name, Duration timeout, Runnable granted) {
     return acquire(name)
-        .thenCompose(
-            lease -> {
-              granted.run();
-              return release(lease);
-            });
+        .thenCompose(lease -> {
+          granted.run();
+          return release(lease);
+        });
   }
 
   private CompletableFuture<Long> acquire(String name) {
@@ -61,9 +60,8 @@ final class EtcdQueueClient implements QueueClient {
     return retrying(() -> client.getLockClient().lock(bytes(name), lease))
         .thenApply(held -> lease)
         // A failed call may have left its key, which would block the queue while the lease lives.
-        .exceptionallyCompose(
-            failure ->
-                release(lease).thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
+        .exceptionallyCompose(failure ->
+            release(lease).thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
   }
 
   /** Retries until closed while etcd sheds load, which jetcd does not do itself. */

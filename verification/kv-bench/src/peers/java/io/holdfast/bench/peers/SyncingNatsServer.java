@@ -18,10 +18,9 @@ public final class SyncingNatsServer extends NatsServer {
   @Override
   public Optional<String> missing() {
     return super.missing()
-        .or(
-            () ->
-                PROGRAM.version().matches(".* v2\\.\\d\\..*")
-                    ? Optional.of("sync_interval needs nats-server 2.10 or later")
-                    : Optional.empty());
+        .or(() ->
+            PROGRAM.version().matches(".* v2\\.\\d\\..*")
+                ? Optional.of("sync_interval needs nats-server 2.10 or later")
+                : Optional.empty());
   }
 }

@@ -24,12 +24,11 @@ final class ZooKeeperQueueClient implements QueueClient {
   private final AtomicLong sessionsLost = new AtomicLong();
   private final AtomicLong disconnects = new AtomicLong();
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            var thread = new Thread(null, task, "bench-waiter", STACK_BYTES);
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        var thread = new Thread(null, task, "bench-waiter", STACK_BYTES);
+        thread.setDaemon(true);
+        return thread;
+      });
   private final Kind kind;
   private final CuratorFramework client;
 
@@ -38,14 +37,13 @@ final class ZooKeeperQueueClient implements QueueClient {
     client = ZooKeeperClient.connect(address);
     client
         .getConnectionStateListenable()
-        .addListener(
-            (ignored, state) -> {
-              switch (state) {
-                case SUSPENDED -> disconnects.incrementAndGet();
-                case LOST -> sessionsLost.incrementAndGet();
-                default -> {}
-              }
-            });
+        .addListener((ignored, state) -> {
+          switch (state) {
+            case SUSPENDED -> disconnects.incrementAndGet();
+            case LOST -> sessionsLost.incrementAndGet();
+            default -> {}
+          }
+        });
   }
 
   @Override

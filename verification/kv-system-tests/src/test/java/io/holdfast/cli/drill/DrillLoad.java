@@ -53,11 +53,10 @@ final class DrillLoad implements AutoCloseable {
     this.nodes = nodes;
     for (Session session : List.<Session>of(this::write, this::hold, this::hold)) {
       clients.add(
-          threads.submit(
-              () -> {
-                repeat(session);
-                return null;
-              }));
+          threads.submit(() -> {
+            repeat(session);
+            return null;
+          }));
     }
   }
 

@@ -53,11 +53,10 @@ final class Episode {
       boolean jnats = i % 2 == 0;
       String name = "c" + i;
       long own = seed * 31 + i;
-      opening.add(
-          () -> {
-            MixStore store = jnats ? JnatsCalls.on(urls, bucket) : HoldfastCalls.on(urls, bucket);
-            return new MixClient(name, store, own);
-          });
+      opening.add(() -> {
+        MixStore store = jnats ? JnatsCalls.on(urls, bucket) : HoldfastCalls.on(urls, bucket);
+        return new MixClient(name, store, own);
+      });
     }
     clients = Together.all(opening);
     for (MixClient client : clients) {
@@ -192,11 +191,10 @@ final class Episode {
       if (System.nanoTime() > end) {
         before
             .keySet()
-            .forEach(
-                client ->
-                    wrong.add(
-                        client.name()
-                            + " can write nothing a minute after the cluster was whole again"));
+            .forEach(client ->
+                wrong.add(
+                    client.name()
+                        + " can write nothing a minute after the cluster was whole again"));
         return;
       }
       TimeUnit.MILLISECONDS.sleep(20); // polling interval; the loop is bounded

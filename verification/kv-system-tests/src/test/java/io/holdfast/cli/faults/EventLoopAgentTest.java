@@ -36,13 +36,12 @@ class EventLoopAgentTest {
 
   private static void write(String thread, Path file) throws Exception {
     var task =
-        new FutureTask<>(
-            () -> {
-              try (var out = new FileOutputStream(file.toFile())) {
-                out.write(1);
-              }
-              return file;
-            });
+        new FutureTask<>(() -> {
+          try (var out = new FileOutputStream(file.toFile())) {
+            out.write(1);
+          }
+          return file;
+        });
     new Thread(task, thread).start();
     task.get();
   }

@@ -184,11 +184,10 @@ final class FaultCluster implements AutoCloseable {
   private CompletionStage<String> addOrRenew(RemoteCluster cluster, int node) {
     return cluster
         .status()
-        .thenCompose(
-            status ->
-                hasRole(status, node, Role.values())
-                    ? cluster.heal("n" + node)
-                    : cluster.add("n" + node, net.peerAddress(node, false)));
+        .thenCompose(status ->
+            hasRole(status, node, Role.values())
+                ? cluster.heal("n" + node)
+                : cluster.add("n" + node, net.peerAddress(node, false)));
   }
 
   /** Removes a member through the node {@code at}, and then kills it. */
@@ -197,11 +196,10 @@ final class FaultCluster implements AutoCloseable {
         cluster ->
             cluster
                 .status()
-                .thenCompose(
-                    status ->
-                        hasRole(status, node, Role.values())
-                            ? cluster.remove("n" + node).thenApply(done -> true)
-                            : CompletableFuture.completedFuture(true));
+                .thenCompose(status ->
+                    hasRole(status, node, Role.values())
+                        ? cluster.remove("n" + node).thenApply(done -> true)
+                        : CompletableFuture.completedFuture(true));
     var unused = insist(at, "removing n" + node, removal);
     await(
         at,
@@ -401,10 +399,9 @@ final class FaultCluster implements AutoCloseable {
           status.nodes().size() == NODES
               && status.leader().isPresent()
               && status.nodes().stream()
-                  .allMatch(
-                      each ->
-                          each.answers()
-                              && (each.role() == Role.LEADER || each.role() == Role.FOLLOWER));
+                  .allMatch(each ->
+                      each.answers()
+                          && (each.role() == Role.LEADER || each.role() == Role.FOLLOWER));
       if (!whole) {
         return "n" + node + " tells " + status;
       }

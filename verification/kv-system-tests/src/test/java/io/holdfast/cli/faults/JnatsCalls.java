@@ -108,11 +108,10 @@ final class JnatsCalls implements MixStore {
 
   @Override
   public long delete(String key) throws ToldException, InterruptedException {
-    return told(
-        () -> {
-          kv.delete(key);
-          return 0L;
-        });
+    return told(() -> {
+      kv.delete(key);
+      return 0L;
+    });
   }
 
   @Override

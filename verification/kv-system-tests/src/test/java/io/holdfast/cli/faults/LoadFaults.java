@@ -72,25 +72,23 @@ final class LoadFaults implements Injected {
       load.cleanUp.push(locks::close);
       var mutex = locks.mutex("flooded");
       Connection plain = load.connectJnats(cluster, follower);
-      load.repeat(
-          () -> {
-            for (int i = 0; i < 20; i++) {
-              var unused =
-                  mutex
-                      .acquireAsync(Duration.ofMillis(500))
-                      .thenCompose(Hold::releaseAsync)
-                      .thenRun(load.successes::incrementAndGet);
-            }
-            TimeUnit.MILLISECONDS.sleep(10); // callers arrive at a fixed rate
-          });
-      load.repeat(
-          () -> {
-            for (int i = 0; i < 5_000; i++) {
-              plain.publish("$KV." + BUCKET + ".small", new byte[100]);
-            }
-            plain.flushBuffer();
-            TimeUnit.MILLISECONDS.sleep(100); // and so do writes
-          });
+      load.repeat(() -> {
+        for (int i = 0; i < 20; i++) {
+          var unused =
+              mutex
+                  .acquireAsync(Duration.ofMillis(500))
+                  .thenCompose(Hold::releaseAsync)
+                  .thenRun(load.successes::incrementAndGet);
+        }
+        TimeUnit.MILLISECONDS.sleep(10); // callers arrive at a fixed rate
+      });
+      load.repeat(() -> {
+        for (int i = 0; i < 5_000; i++) {
+          plain.publish("$KV." + BUCKET + ".small", new byte[100]);
+        }
+        plain.flushBuffer();
+        TimeUnit.MILLISECONDS.sleep(100); // and so do writes
+      });
       return load;
     } catch (IOException | InterruptedException | RuntimeException e) {
       load.stop();

@@ -51,12 +51,11 @@ final class WriteProbe implements AutoCloseable {
   private void keepWriting(Bucket bucket) {
     bucket
         .putAsync("steady", Bytes.EMPTY)
-        .whenComplete(
-            (revision, failure) -> {
-              var unused =
-                  timer.schedule(
-                      () -> keepWriting(bucket), failure == null ? 0 : 100, TimeUnit.MILLISECONDS);
-            });
+        .whenComplete((revision, failure) -> {
+          var unused =
+              timer.schedule(
+                  () -> keepWriting(bucket), failure == null ? 0 : 100, TimeUnit.MILLISECONDS);
+        });
   }
 
   Duration longestPause() {

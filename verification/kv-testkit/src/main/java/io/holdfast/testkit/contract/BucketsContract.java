@@ -160,9 +160,8 @@ public interface BucketsContract extends StoreAccess {
   @Test
   default void shouldReportTheConfigurationOfABucket() {
     Bucket described =
-        newBucket(
-            settings ->
-                settings.history(3).description("for tests").maxValueBytes(100).maxBytes(10_000));
+        newBucket(settings ->
+            settings.history(3).description("for tests").maxValueBytes(100).maxBytes(10_000));
 
     BucketConfig config = await(described.statusAsync()).config();
 

@@ -26,21 +26,20 @@ public interface QuotaContract extends StoreAccess {
   @Test
   default void shouldRefuseGrowthBeyondTheQuota() {
     put("a", "1");
-    whileFull(
-        () -> {
-          var refused =
-              refused(
-                  LimitExceededException.class,
-                  () -> bucket().putAsync("b", Bytes.utf8("1"), WriteOptions.DEFAULT));
-          assertTrue(
-              String.valueOf(refused.getMessage()).contains("quota is 1"),
-              () -> "the message does not name the quota: " + refused.getMessage());
-          assertLimit(1, refused);
+    whileFull(() -> {
+      var refused =
           refused(
               LimitExceededException.class,
-              () -> store().createBucketAsync(BucketConfig.of(newName())));
-          assertEquals("-", text("b"));
-        });
+              () -> bucket().putAsync("b", Bytes.utf8("1"), WriteOptions.DEFAULT));
+      assertTrue(
+          String.valueOf(refused.getMessage()).contains("quota is 1"),
+          () -> "the message does not name the quota: " + refused.getMessage());
+      assertLimit(1, refused);
+      refused(
+          LimitExceededException.class,
+          () -> store().createBucketAsync(BucketConfig.of(newName())));
+      assertEquals("-", text("b"));
+    });
     put("b", "1");
   }
 
@@ -52,10 +51,8 @@ public interface QuotaContract extends StoreAccess {
             .then(Operation.Put.of("b", Bytes.EMPTY))
             .then(Operation.Put.of("c", Bytes.EMPTY))
             .build();
-    whileFull(
-        () ->
-            assertLimit(
-                1, refused(LimitExceededException.class, () -> bucket().commitAsync(growing))));
+    whileFull(() ->
+        assertLimit(1, refused(LimitExceededException.class, () -> bucket().commitAsync(growing))));
   }
 
   private static void assertLimit(long limit, LimitExceededException refused) {
@@ -70,14 +67,13 @@ public interface QuotaContract extends StoreAccess {
     put(flat, "b", "long value");
     put(flat, "c", "value");
     put("deep", "1");
-    whileFull(
-        () -> {
-          await(bucket().deleteAsync("deep"));
-          await(bucket().purgeAsync("deep"));
-          put(flat, "b", "short");
-          await(flat.deleteAsync("a"));
-          await(flat.purgeAsync("c"));
-        });
+    whileFull(() -> {
+      await(bucket().deleteAsync("deep"));
+      await(bucket().purgeAsync("deep"));
+      put(flat, "b", "short");
+      await(flat.deleteAsync("a"));
+      await(flat.purgeAsync("c"));
+    });
     put(flat, "b", "long again");
     assertEquals("-", text(flat, "a"));
     assertEquals("long again", text(flat, "b"));
@@ -96,21 +92,20 @@ public interface QuotaContract extends StoreAccess {
     long held = await(locks.putAsync("lock", Bytes.utf8("first"), owned));
     await(locks.putAsync("queue.1", Bytes.utf8("second waiter"), owned));
     var soon = Ttl.of(Duration.ofSeconds(30));
-    whileFull(
-        () -> {
-          await(locks.updateAsync("lease", Bytes.EMPTY, birth, term));
-          refused(
-              LimitExceededException.class,
-              () -> locks.putAsync("queue.2", Bytes.utf8("third waiter"), owned));
-          var handOver =
-              Transaction.when(new Condition.KeyAt("lock", held))
-                  .then(owned.put("lock", Bytes.utf8("second waiter")))
-                  .then(new Operation.Delete("queue.1", Headers.of("Granted", "1"), soon))
-                  .build();
-          assertInstanceOf(Transaction.Result.Committed.class, await(locks.commitAsync(handOver)));
-          await(locks.purgeAsync("lock"));
-          await(locks.deleteAsync("lease"));
-        });
+    whileFull(() -> {
+      await(locks.updateAsync("lease", Bytes.EMPTY, birth, term));
+      refused(
+          LimitExceededException.class,
+          () -> locks.putAsync("queue.2", Bytes.utf8("third waiter"), owned));
+      var handOver =
+          Transaction.when(new Condition.KeyAt("lock", held))
+              .then(owned.put("lock", Bytes.utf8("second waiter")))
+              .then(new Operation.Delete("queue.1", Headers.of("Granted", "1"), soon))
+              .build();
+      assertInstanceOf(Transaction.Result.Committed.class, await(locks.commitAsync(handOver)));
+      await(locks.purgeAsync("lock"));
+      await(locks.deleteAsync("lease"));
+    });
   }
 
   /** Runs {@code work} while the quota is exhausted. */

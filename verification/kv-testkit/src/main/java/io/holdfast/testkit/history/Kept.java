@@ -33,15 +33,14 @@ public final class Kept {
         wrong.add(node + " has lost " + op + ", it holds " + held.get(op.key()));
       }
     }
-    held.forEach(
-        (key, value) -> {
-          if (!attempted.getOrDefault(key, Set.of()).contains(value)) {
-            wrong.add(
-                failed.containsKey(value)
-                    ? node + " holds the value of a failed write: " + failed.get(value)
-                    : node + " holds " + value + " of '" + key + "', which nobody wrote");
-          }
-        });
+    held.forEach((key, value) -> {
+      if (!attempted.getOrDefault(key, Set.of()).contains(value)) {
+        wrong.add(
+            failed.containsKey(value)
+                ? node + " holds the value of a failed write: " + failed.get(value)
+                : node + " holds " + value + " of '" + key + "', which nobody wrote");
+      }
+    });
     return wrong;
   }
 }

@@ -62,12 +62,11 @@ public final class FailingScheduler implements Scheduler, Clock {
   /** That allocates nothing, and an error would stand for one of the application's listener. */
   private static boolean isTimingAListener() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .skip(3)
-                    .limit(1)
-                    .anyMatch(frame -> frame.getClassName().equals(ListenerCall.class.getName())));
+        .walk(frames ->
+            frames
+                .skip(3)
+                .limit(1)
+                .anyMatch(frame -> frame.getClassName().equals(ListenerCall.class.getName())));
   }
 
   /** Lets an error end only its task, as on a pool thread. */

@@ -119,11 +119,10 @@ final class RemoteCalls {
         case DOUBLED -> {
           copyUnderWay = true;
           link.request(() -> serve(this::reply));
-          link.lateRequest(
-              () -> {
-                copyUnderWay = false;
-                serve(this::dropReply);
-              });
+          link.lateRequest(() -> {
+            copyUnderWay = false;
+            serve(this::dropReply);
+          });
         }
         case LATE -> {
           link.lateRequest(() -> serve(this::dropReply));

@@ -53,10 +53,9 @@ final class ServerSession {
     }
     return store
         .bucketAsync(name)
-        .thenApply(
-            found -> {
-              buckets.put(name, found);
-              return found;
-            });
+        .thenApply(found -> {
+          buckets.put(name, found);
+          return found;
+        });
   }
 }

@@ -53,13 +53,12 @@ final class SimulatedWatch implements Watch {
 
   /** Closes the watch and notifies the listener. */
   void end(HoldfastException why) {
-    mailbox.execute(
-        () -> {
-          if (!closed) {
-            close();
-            listener.onClosed(why);
-          }
-        });
+    mailbox.execute(() -> {
+      if (!closed) {
+        close();
+        listener.onClosed(why);
+      }
+    });
   }
 
   /** Reconnects at the current position. Events from the old connection are dropped. */
@@ -86,12 +85,11 @@ final class SimulatedWatch implements Watch {
 
   /** Delivers an event in order, if {@code source} is the current connection. */
   void arrived(WatchFeed source, Runnable event) {
-    mailbox.execute(
-        () -> {
-          if (!closed && feed == source) {
-            event.run();
-          }
-        });
+    mailbox.execute(() -> {
+      if (!closed && feed == source) {
+        event.run();
+      }
+    });
   }
 
   void entry(Entry entry) {

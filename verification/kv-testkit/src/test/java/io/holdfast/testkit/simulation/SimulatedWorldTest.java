@@ -227,12 +227,11 @@ class SimulatedWorldTest {
             .schedule(
                 Duration.ofMillis(random.nextInt(20_000)),
                 () ->
-                    bucket.thenCompose(
-                        found ->
-                            found.putAsync(
-                                "k" + random.nextInt(5),
-                                VALUE,
-                                WriteOptions.DEFAULT.ttl(Duration.ofSeconds(3)))));
+                    bucket.thenCompose(found ->
+                        found.putAsync(
+                            "k" + random.nextInt(5),
+                            VALUE,
+                            WriteOptions.DEFAULT.ttl(Duration.ofSeconds(3)))));
       }
     }
     world

@@ -87,10 +87,9 @@ class VirtualSchedulerTest {
 
   @Test
   void shouldPropagateAnExceptionFromATask() {
-    world.execute(
-        () -> {
-          throw new IllegalStateException("boom");
-        });
+    world.execute(() -> {
+      throw new IllegalStateException("boom");
+    });
 
     assertThrows(IllegalStateException.class, world::run);
   }

@@ -22,11 +22,10 @@ final class TransactionFixture {
   Disposable startOuter(Mono<Void> work) {
     return operator("outer")
         .transactional(
-            Flux.deferContextual(
-                context -> {
-                  ContextTransactions.guard(context);
-                  return Flux.just("first").concatWith(work.cast(String.class));
-                }))
+            Flux.deferContextual(context -> {
+              ContextTransactions.guard(context);
+              return Flux.just("first").concatWith(work.cast(String.class));
+            }))
         .subscribe(value -> {}, failure -> steps.add(failure.toString()));
   }
 
@@ -67,11 +66,10 @@ final class TransactionFixture {
         TransactionSynchronizationManager context,
         Object transaction,
         TransactionDefinition definition) {
-      return Mono.fromRunnable(
-          () -> {
-            context.bindResource(this, definition.getName());
-            steps.add("begin " + definition.getName());
-          });
+      return Mono.fromRunnable(() -> {
+        context.bindResource(this, definition.getName());
+        steps.add("begin " + definition.getName());
+      });
     }
 
     @Override

@@ -180,22 +180,18 @@ final class CheckedImport {
 
   private void report(Map<Target, String> problems, long revision) {
     var rejections = new TreeMap<String, ConfigValue.Rejection>();
-    problems.forEach(
-        (target, why) -> {
-          log.warn(
-              "Rejected revision {} of bucket '{}'; correct the setting: {}",
-              revision,
-              bucket(),
-              why);
-          var rejection = new ConfigValue.Rejection(revision, why);
-          rejections.put(target.prefix().toString(), rejection);
-          // A rollout is judged by the names of the rejections, so name its other keys too.
-          for (String key : check.placeholders(imported, seen, target)) {
-            if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
-              rejections.putIfAbsent(key, rejection);
-            }
-          }
-        });
+    problems.forEach((target, why) -> {
+      log.warn(
+          "Rejected revision {} of bucket '{}'; correct the setting: {}", revision, bucket(), why);
+      var rejection = new ConfigValue.Rejection(revision, why);
+      rejections.put(target.prefix().toString(), rejection);
+      // A rollout is judged by the names of the rejections, so name its other keys too.
+      for (String key : check.placeholders(imported, seen, target)) {
+        if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
+          rejections.putIfAbsent(key, rejection);
+        }
+      }
+    });
     ((DefaultConfigView) view).reportRejections(rejections);
   }
 

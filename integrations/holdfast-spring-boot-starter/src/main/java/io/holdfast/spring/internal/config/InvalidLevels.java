@@ -33,13 +33,12 @@ final class InvalidLevels {
     }
     var valid = new LinkedHashMap<String, Object>();
     all = imported.values(environment);
-    all.forEach(
-        (key, value) -> {
-          var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
-          var binder = new Binder(ConfigurationPropertySources.from(alone));
-          boolean expression = EXPRESSION.matcher(value.toString()).find();
-          (expression || bindsLevels(binder) ? valid : withheld).put(key, value);
-        });
+    all.forEach((key, value) -> {
+      var alone = new MapPropertySource(imported.bucket, Map.of(key, value));
+      var binder = new Binder(ConfigurationPropertySources.from(alone));
+      boolean expression = EXPRESSION.matcher(value.toString()).find();
+      (expression || bindsLevels(binder) ? valid : withheld).put(key, value);
+    });
     imported.apply(Settings.from(valid), environment.getPropertySources());
   }
 

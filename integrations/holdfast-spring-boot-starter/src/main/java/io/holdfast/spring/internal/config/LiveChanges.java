@@ -48,11 +48,10 @@ final class LiveChanges {
    */
   void prepare(Settings before, Settings after, Set<String> revalued) {
     levelsBefore = logLevels.beforeChange();
-    values.beforeChange(
-        target ->
-            before.isReadBy(target)
-                || after.isReadBy(target)
-                || revalued.stream().anyMatch(target::reads));
+    values.beforeChange(target ->
+        before.isReadBy(target)
+            || after.isReadBy(target)
+            || revalued.stream().anyMatch(target::reads));
     List<String> added =
         before.revaluedIn(after).stream().filter(key -> !before.containsKey(key)).toList();
     values.beforeAddition(added, unapplied.keys());

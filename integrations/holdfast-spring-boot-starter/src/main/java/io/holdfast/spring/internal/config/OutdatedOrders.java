@@ -54,12 +54,11 @@ final class OutdatedOrders {
     }
     found.stream()
         .filter(name -> !outdated.contains(name))
-        .forEach(
-            name ->
-                log.warn(
-                    "The order of '{}' changed in bucket '{}', but its bean needs a restart to see that",
-                    name,
-                    bucket));
+        .forEach(name ->
+            log.warn(
+                "The order of '{}' changed in bucket '{}', but its bean needs a restart to see that",
+                name,
+                bucket));
     outdated = found;
     return found;
   }

@@ -239,13 +239,12 @@ final class SettingsCheck {
     Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
     if (cause instanceof BindValidationException invalid) {
       return invalid.getValidationErrors().getAllErrors().stream()
-          .map(
-              error ->
-                  "'"
-                      + error.getObjectName()
-                      + (error instanceof FieldError field ? "." + field.getField() : "")
-                      + "' "
-                      + error.getDefaultMessage())
+          .map(error ->
+              "'"
+                  + error.getObjectName()
+                  + (error instanceof FieldError field ? "." + field.getField() : "")
+                  + "' "
+                  + error.getDefaultMessage())
           .sorted()
           .collect(Collectors.joining("; "));
     }

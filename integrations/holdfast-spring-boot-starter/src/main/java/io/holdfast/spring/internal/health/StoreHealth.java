@@ -45,11 +45,10 @@ public record StoreHealth(
 
   private static String describe(Optional<HoldState> state) {
     return state
-        .map(
-            now ->
-                now instanceof HoldState.AtRisk
-                    ? "at risk"
-                    : now.getClass().getSimpleName().toLowerCase(Locale.ROOT))
+        .map(now ->
+            now instanceof HoldState.AtRisk
+                ? "at risk"
+                : now.getClass().getSimpleName().toLowerCase(Locale.ROOT))
         .orElse("none");
   }
 

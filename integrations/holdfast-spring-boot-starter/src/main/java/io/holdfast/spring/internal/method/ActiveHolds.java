@@ -13,12 +13,11 @@ public final class ActiveHolds implements AopInfrastructureBean {
 
   void add(Hold hold) {
     holds.add(hold);
-    hold.onState(
-        state -> {
-          if (state instanceof HoldState.Lost || state instanceof HoldState.Released) {
-            holds.remove(hold);
-          }
-        });
+    hold.onState(state -> {
+      if (state instanceof HoldState.Lost || state instanceof HoldState.Released) {
+        holds.remove(hold);
+      }
+    });
   }
 
   public List<Hold> list() {

@@ -45,10 +45,9 @@ public final class LockName {
             : List.of(parsed);
     if (template.isEmpty()
         || parts.stream()
-            .anyMatch(
-                part ->
-                    part instanceof LiteralExpression
-                        && BARE_VARIABLE.matcher(part.getExpressionString()).find())) {
+            .anyMatch(part ->
+                part instanceof LiteralExpression
+                    && BARE_VARIABLE.matcher(part.getExpressionString()).find())) {
       throw new IllegalArgumentException(
           "'" + template + "' is not a name such as \"order:#{#id}\"");
     }

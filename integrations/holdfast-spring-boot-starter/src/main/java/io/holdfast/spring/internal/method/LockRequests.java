@@ -84,19 +84,18 @@ final class LockRequests {
     var granted = new CompletableFuture<Grant>();
     Futures.whenDone(granted, () -> request.cancel(false));
     var unused =
-        request.whenComplete(
-            (hold, error) -> {
-              if (error != null) {
-                failed(wait, Waiting.causeOf(error)).stop();
-                granted.completeExceptionally(Waiting.causeOf(error));
-                return;
-              }
-              wait.lowCardinalityKeyValue("outcome", "granted").stop();
-              Grant grant = own(hold, key);
-              if (!granted.complete(grant)) {
-                grant.exitInBackground();
-              }
-            });
+        request.whenComplete((hold, error) -> {
+          if (error != null) {
+            failed(wait, Waiting.causeOf(error)).stop();
+            granted.completeExceptionally(Waiting.causeOf(error));
+            return;
+          }
+          wait.lowCardinalityKeyValue("outcome", "granted").stop();
+          Grant grant = own(hold, key);
+          if (!granted.complete(grant)) {
+            grant.exitInBackground();
+          }
+        });
     return granted;
   }
 

@@ -131,11 +131,10 @@ final class SelfCalls {
       String name =
           VARIABLE
               .matcher(lock.name())
-              .replaceAll(
-                  found -> {
-                    int variable = variableOf(method, found.group(1));
-                    return variable != OwnCalls.UNKNOWN && variables.add(variable) ? "#" : "$0";
-                  });
+              .replaceAll(found -> {
+                int variable = variableOf(method, found.group(1));
+                return variable != OwnCalls.UNKNOWN && variables.add(variable) ? "#" : "$0";
+              });
       given.add(new Protection(lock.mode(), name, variables, lock.fenced()));
     }
     var leader = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);

@@ -46,11 +46,10 @@ public final class ContextCalls {
             })
         .contextWrite(capture())
         .switchIfEmpty(
-            Mono.error(
-                () ->
-                    new IllegalStateException(
-                        "this Mono is not part of a @DistributedLock or @LeaderOnly method: return"
-                            + " it from one, and call that method from another bean")));
+            Mono.error(() ->
+                new IllegalStateException(
+                    "this Mono is not part of a @DistributedLock or @LeaderOnly method: return"
+                        + " it from one, and call that method from another bean")));
   }
 
   /**

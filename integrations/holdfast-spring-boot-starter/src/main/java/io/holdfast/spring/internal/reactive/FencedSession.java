@@ -34,11 +34,10 @@ final class FencedSession {
                 + ")";
     return client
         .sql(query)
-        .map(
-            row -> {
-              identity = String.valueOf(row.get(1, String.class));
-              return String.valueOf(row.get(0, String.class));
-            })
+        .map(row -> {
+          identity = String.valueOf(row.get(1, String.class));
+          return String.valueOf(row.get(0, String.class));
+        })
         .one();
   }
 

@@ -44,12 +44,11 @@ public final class R2dbcFenceSetup {
           R2dbcTransactionFence.text(client, MySql.SHOW_COLLATION)
               .blockOptional(TIMEOUT)
               .ifPresent(MySql::checkCollation);
-          MySql.checkLocking(
-              query ->
-                  R2dbcTransactionFence.text(client, query)
-                      .timeout(TIMEOUT)
-                      .onErrorComplete()
-                      .blockOptional());
+          MySql.checkLocking(query ->
+              R2dbcTransactionFence.text(client, query)
+                  .timeout(TIMEOUT)
+                  .onErrorComplete()
+                  .blockOptional());
         }
         return;
       } catch (SetupException e) {

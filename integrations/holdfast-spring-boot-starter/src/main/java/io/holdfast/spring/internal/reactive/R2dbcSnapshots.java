@@ -19,19 +19,18 @@ final class R2dbcSnapshots {
       String lock, List<GuardedTransaction> transactions, ContextView context) {
     Integer declared = context.get(TransactionContext.class).getCurrentTransactionIsolationLevel();
     ContextTransactions.resources(context)
-        .forEach(
-            (database, resource) -> {
-              // A holder is open once the application has asked for its connection.
-              if (resource instanceof ConnectionHolder holder
-                  && holder.isOpen()
-                  && MySql.is(((ConnectionFactory) database).getMetadata().getName())
-                  && transactions.stream().anyMatch(each -> each.connections.contains(holder))
-                  && (declared == null
-                      ? IsolationLevel.REPEATABLE_READ.equals(
-                          holder.getConnection().getTransactionIsolationLevel())
-                      : declared == TransactionDefinition.ISOLATION_REPEATABLE_READ)) {
-                throw MySql.oldSnapshot(lock, "the transaction's isolation to READ_COMMITTED");
-              }
-            });
+        .forEach((database, resource) -> {
+          // A holder is open once the application has asked for its connection.
+          if (resource instanceof ConnectionHolder holder
+              && holder.isOpen()
+              && MySql.is(((ConnectionFactory) database).getMetadata().getName())
+              && transactions.stream().anyMatch(each -> each.connections.contains(holder))
+              && (declared == null
+                  ? IsolationLevel.REPEATABLE_READ.equals(
+                      holder.getConnection().getTransactionIsolationLevel())
+                  : declared == TransactionDefinition.ISOLATION_REPEATABLE_READ)) {
+            throw MySql.oldSnapshot(lock, "the transaction's isolation to READ_COMMITTED");
+          }
+        });
   }
 }

@@ -153,13 +153,11 @@ final class R2dbcSuspendedFence {
     public Mono<Void> beforeCommit(boolean readOnly) {
       return fence
           .check(there -> Mono.just(true))
-          .flatMap(
-              inPlace ->
-                  Mono.fromRunnable(
-                      () -> {
-                        fence.rule.checkCommit(inPlace);
-                        fence.grant.check();
-                      }));
+          .flatMap(inPlace ->
+              Mono.fromRunnable(() -> {
+                fence.rule.checkCommit(inPlace);
+                fence.grant.check();
+              }));
     }
   }
 }

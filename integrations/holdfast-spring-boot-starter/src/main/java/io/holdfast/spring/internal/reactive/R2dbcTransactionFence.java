@@ -66,43 +66,41 @@ record R2dbcTransactionFence(
   }
 
   static Mono<Void> admit(Grant grant, boolean mayHaveRead) {
-    return Mono.deferContextual(
-        context -> {
-          GuardedTransaction guarded = ContextTransactions.guard(context);
-          List<ConnectionFactory> databases = databases(context);
-          String product = databases.size() == 1 ? databases.get(0).getMetadata().getName() : "";
-          if (guarded == null || !supports(product)) {
-            throw new IllegalStateException(
-                ("cannot fence '%s': this needs an R2DBC transaction on PostgreSQL, MySQL, MariaDB"
-                        + " or H2, and none on another database; add @Transactional, or end the other")
-                    .formatted(grant.name()));
-          }
-          ConnectionFactory database = databases.get(0);
-          List<TakenFence> suspended = guarded.prepareFence(database, grant);
-          Object connection =
-              Objects.requireNonNull(ContextTransactions.resources(context).get(database));
-          var session = new FencedSession((ConnectionHolder) connection, product);
-          var fence =
-              new R2dbcTransactionFence(
-                  DatabaseClient.create(database), session, product, grant, mayHaveRead);
-          Mono<Void> own =
-              fence
-                  .checkEngine()
-                  .then(fence.write())
-                  .then(Mono.fromSupplier(() -> guarded.fenced(database, session, grant)))
-                  .filter(first -> first && !product.equals("PostgreSQL"))
-                  .flatMap(first -> fence.checkBeforeCommit());
-          return Flux.fromIterable(suspended)
-              .map(
-                  taken ->
-                      taken.check(
-                          R2dbcSuspendedFence.class,
-                          first -> new R2dbcSuspendedFence(first, database, grant)))
-              .concatMap(R2dbcSuspendedFence::tryRelyOn)
-              .hasElement(true)
-              .flatMap(relies -> relies ? Mono.empty() : own)
-              .onErrorMap(fence::explain);
-        });
+    return Mono.deferContextual(context -> {
+      GuardedTransaction guarded = ContextTransactions.guard(context);
+      List<ConnectionFactory> databases = databases(context);
+      String product = databases.size() == 1 ? databases.get(0).getMetadata().getName() : "";
+      if (guarded == null || !supports(product)) {
+        throw new IllegalStateException(
+            ("cannot fence '%s': this needs an R2DBC transaction on PostgreSQL, MySQL, MariaDB"
+                    + " or H2, and none on another database; add @Transactional, or end the other")
+                .formatted(grant.name()));
+      }
+      ConnectionFactory database = databases.get(0);
+      List<TakenFence> suspended = guarded.prepareFence(database, grant);
+      Object connection =
+          Objects.requireNonNull(ContextTransactions.resources(context).get(database));
+      var session = new FencedSession((ConnectionHolder) connection, product);
+      var fence =
+          new R2dbcTransactionFence(
+              DatabaseClient.create(database), session, product, grant, mayHaveRead);
+      Mono<Void> own =
+          fence
+              .checkEngine()
+              .then(fence.write())
+              .then(Mono.fromSupplier(() -> guarded.fenced(database, session, grant)))
+              .filter(first -> first && !product.equals("PostgreSQL"))
+              .flatMap(first -> fence.checkBeforeCommit());
+      return Flux.fromIterable(suspended)
+          .map(taken ->
+              taken.check(
+                  R2dbcSuspendedFence.class,
+                  first -> new R2dbcSuspendedFence(first, database, grant)))
+          .concatMap(R2dbcSuspendedFence::tryRelyOn)
+          .hasElement(true)
+          .flatMap(relies -> relies ? Mono.empty() : own)
+          .onErrorMap(fence::explain);
+    });
   }
 
   /** Checks once for each factory, because the start-up does not reach every database. */

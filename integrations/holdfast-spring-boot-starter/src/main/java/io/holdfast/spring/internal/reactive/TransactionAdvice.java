@@ -84,10 +84,9 @@ public final class TransactionAdvice implements SmartInstantiationAwareBeanPostP
 
   private static boolean isGuarded(Advised proxy) {
     return Stream.of(proxy.getAdvisors())
-        .anyMatch(
-            each ->
-                each instanceof DefaultPointcutAdvisor advisor
-                    && advisor.getPointcut() instanceof ReactiveMethods);
+        .anyMatch(each ->
+            each instanceof DefaultPointcutAdvisor advisor
+                && advisor.getPointcut() instanceof ReactiveMethods);
   }
 
   private static Advisor advisor(MethodInterceptor advice) {
@@ -126,27 +125,24 @@ public final class TransactionAdvice implements SmartInstantiationAwareBeanPostP
     var ensureRollback =
         Mono.defer(() -> ensureRollback(interceptor, invocation.getMethod(), type));
     Flux<Object> work =
-        Flux.deferContextual(
-            context -> {
-              Call call = ContextCalls.get(context);
-              GuardedTransaction transaction = join(context);
-              return Flux.fromIterable(Call.of(method, call))
-                  .concatMap(each -> admit(each, transaction))
-                  .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)))
-                  .transform(
-                      each -> rollBackIfAbandoned(each, Call.of(method, call), ensureRollback));
-            });
+        Flux.deferContextual(context -> {
+          Call call = ContextCalls.get(context);
+          GuardedTransaction transaction = join(context);
+          return Flux.fromIterable(Call.of(method, call))
+              .concatMap(each -> admit(each, transaction))
+              .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)))
+              .transform(each -> rollBackIfAbandoned(each, Call.of(method, call), ensureRollback));
+        });
     return asResultOf(invocation, TransactionScope.work(work, ensureRollback));
   }
 
   private static Flux<Object> rollBackIfAbandoned(
       Flux<Object> work, List<Call> calls, Mono<Void> ensureRollback) {
     Mono<Object> outcome =
-        Mono.defer(
-            () ->
-                calls.stream().anyMatch(Call::isAbandoned)
-                    ? ensureRollback.then(Mono.error(new TransactionScope.Rollback()))
-                    : Mono.empty());
+        Mono.defer(() ->
+            calls.stream().anyMatch(Call::isAbandoned)
+                ? ensureRollback.then(Mono.error(new TransactionScope.Rollback()))
+                : Mono.empty());
     return calls.isEmpty()
         ? work
         : work.onErrorResume(failure -> outcome.then(Mono.error(failure))).concatWith(outcome);
@@ -221,11 +217,10 @@ public final class TransactionAdvice implements SmartInstantiationAwareBeanPostP
 
     private static <T> Flux<T> joined(Supplier<Publisher<T>> work) {
       Flux<T> joined =
-          Flux.deferContextual(
-              context -> {
-                join(context);
-                return work.get();
-              });
+          Flux.deferContextual(context -> {
+            join(context);
+            return work.get();
+          });
       return TransactionScope.work(joined, Mono.empty());
     }
   }

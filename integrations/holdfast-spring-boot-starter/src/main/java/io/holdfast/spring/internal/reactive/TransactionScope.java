@@ -84,16 +84,14 @@ final class TransactionScope {
 
   /** Surrounds Spring's part, which begins and ends a transaction around {@link #work}. */
   static <T> Flux<T> around(Supplier<Publisher<T>> transaction, Supplier<Duration> commitGrace) {
-    return Flux.deferContextual(
-        context -> {
-          Flux<T> source = Flux.from(transaction.get());
-          var scope = new TransactionScope(context, commitGrace);
-          if (!scope.register()) {
-            return Flux.error(cannotCommit());
-          }
-          return source.transform(
-              Operators.<T, T>lift((unused, actual) -> scope.new Relay<T>(actual)));
-        });
+    return Flux.deferContextual(context -> {
+      Flux<T> source = Flux.from(transaction.get());
+      var scope = new TransactionScope(context, commitGrace);
+      if (!scope.register()) {
+        return Flux.error(cannotCommit());
+      }
+      return source.transform(Operators.<T, T>lift((unused, actual) -> scope.new Relay<T>(actual)));
+    });
   }
 
   /**
@@ -128,11 +126,10 @@ final class TransactionScope {
   private <T> Flux<T> run(Flux<T> work, Mono<Void> beforeRollback) {
     phase.set(Phase.BEGUN);
     Mono<T> outcome =
-        Mono.defer(
-            () -> {
-              workCompleted = !cancelled && !stopped.get();
-              return workCompleted ? Mono.empty() : beforeRollback.then(Mono.error(new Rollback()));
-            });
+        Mono.defer(() -> {
+          workCompleted = !cancelled && !stopped.get();
+          return workCompleted ? Mono.empty() : beforeRollback.then(Mono.error(new Rollback()));
+        });
     Mono<T> finish = Mono.defer(this::awaitStoppedChildren).then(outcome);
     Flux<T> running = stopped.get() ? Flux.empty() : untilStopped(work);
     return running

@@ -27,12 +27,11 @@ final class Renewals {
     }
     holds.merge(
         hold.name(), hold, (one, other) -> one.token().compareTo(other.token()) > 0 ? one : other);
-    hold.onState(
-        state -> {
-          if (state instanceof HoldState.Released || state instanceof HoldState.Lost) {
-            holds.remove(hold.name(), hold);
-          }
-        });
+    hold.onState(state -> {
+      if (state instanceof HoldState.Released || state instanceof HoldState.Lost) {
+        holds.remove(hold.name(), hold);
+      }
+    });
   }
 
   /** Returns the newest hold of a lock, which may have just ended. */

@@ -71,15 +71,13 @@ public final class ClientSettings {
       var unused =
           store
               .bucketsAsync()
-              .whenComplete(
-                  (buckets, failure) -> {
-                    if (failure != null && says(failure, UNTRUSTED)) {
-                      Log.of(ClientSettings.class)
-                          .warn(
-                              "Cannot verify the server; check the CA file and the host name. {}",
-                              CA);
-                    }
-                  });
+              .whenComplete((buckets, failure) -> {
+                if (failure != null && says(failure, UNTRUSTED)) {
+                  Log.of(ClientSettings.class)
+                      .warn(
+                          "Cannot verify the server; check the CA file and the host name. {}", CA);
+                }
+              });
     }
     return store;
   }

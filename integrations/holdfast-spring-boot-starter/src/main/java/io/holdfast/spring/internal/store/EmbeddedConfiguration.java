@@ -56,9 +56,8 @@ class EmbeddedConfiguration {
     var peers = new HashMap<String, InetSocketAddress>();
     settings
         .cluster()
-        .forEach(
-            (name, address) ->
-                peers.put(name, PeerAddress.parse("holdfast.embedded.cluster." + name, address)));
+        .forEach((name, address) ->
+            peers.put(name, PeerAddress.parse("holdfast.embedded.cluster." + name, address)));
     node.cluster(peers);
     ClientSettings.text(settings.node()).ifPresent(node::node);
     ClientSettings.text(settings.joinToken()).ifPresent(node::join);

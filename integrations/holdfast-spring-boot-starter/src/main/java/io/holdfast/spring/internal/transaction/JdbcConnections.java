@@ -30,13 +30,11 @@ public final class JdbcConnections {
   static Map<ConnectionHolder, Object> bound() {
     var connections = new HashMap<ConnectionHolder, Object>();
     TransactionSynchronizationManager.getResourceMap()
-        .forEach(
-            (database, resource) -> {
-              if (resource instanceof ConnectionHolder holder
-                  && holder.getConnectionHandle() != null) {
-                connections.put(holder, database);
-              }
-            });
+        .forEach((database, resource) -> {
+          if (resource instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {
+            connections.put(holder, database);
+          }
+        });
     return connections;
   }
 

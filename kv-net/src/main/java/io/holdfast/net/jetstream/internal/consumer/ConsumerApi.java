@@ -82,21 +82,20 @@ public final class ConsumerApi {
     return reads
         .forRequest(request.reply())
         .bucket(stream, bucket -> bucket)
-        .thenCompose(
-            bucket -> {
-              String action = body.textOrEmpty("action");
-              if (wanted.durable()) {
-                DurableAccess.check(request, name);
-                return request.reply().scan(() -> createDurable(stream, bucket, wanted, action));
-              }
-              if (bucket.consumers().containsKey(name)) {
-                throw ApiError.consumerExists();
-              }
-              // A long scan on an event loop would delay the lease renewals of other connections.
-              return scansMany(stream, bucket, wanted)
-                  ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
-                  : create(stream, bucket, wanted, action, executors.get());
-            });
+        .thenCompose(bucket -> {
+          String action = body.textOrEmpty("action");
+          if (wanted.durable()) {
+            DurableAccess.check(request, name);
+            return request.reply().scan(() -> createDurable(stream, bucket, wanted, action));
+          }
+          if (bucket.consumers().containsKey(name)) {
+            throw ApiError.consumerExists();
+          }
+          // A long scan on an event loop would delay the lease renewals of other connections.
+          return scansMany(stream, bucket, wanted)
+              ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
+              : create(stream, bucket, wanted, action, executors.get());
+        });
   }
 
   private CompletionStage<Map<String, Object>> createDurable(
@@ -186,12 +185,11 @@ public final class ConsumerApi {
       return existing.info().thenApply(cluster::json);
     }
     return CompletableFuture.supplyAsync(() -> open(consumer, bucket), consumer.executor())
-        .whenComplete(
-            (state, failure) -> {
-              if (failure != null) {
-                consumer.close();
-              }
-            })
+        .whenComplete((state, failure) -> {
+          if (failure != null) {
+            consumer.close();
+          }
+        })
         .thenApply(cluster::json);
   }
 
@@ -258,18 +256,17 @@ public final class ConsumerApi {
     String name = request.furtherArguments();
     return reads
         .bucket(stream, bucket -> bucket)
-        .thenCompose(
-            bucket -> {
-              StoredConsumer stored = bucket.consumers().get(name);
-              if (stored != null) {
-                DurableAccess.check(request, name);
-                return durables.delete(bucket, name, stored);
-              }
-              AbstractConsumer consumer = existing(stream, name);
-              consumers.remove(consumer);
-              consumer.close();
-              return CompletableFuture.<Void>completedFuture(null);
-            })
+        .thenCompose(bucket -> {
+          StoredConsumer stored = bucket.consumers().get(name);
+          if (stored != null) {
+            DurableAccess.check(request, name);
+            return durables.delete(bucket, name, stored);
+          }
+          AbstractConsumer consumer = existing(stream, name);
+          consumers.remove(consumer);
+          consumer.close();
+          return CompletableFuture.<Void>completedFuture(null);
+        })
         .thenApply(done -> Map.of("success", true));
   }
 
@@ -322,16 +319,15 @@ public final class ConsumerApi {
               return name;
             });
     return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<String, Object> shown = new LinkedHashMap<>(page);
-              shown.put(
-                  "consumers",
-                  states.stream()
-                      .map(CompletableFuture::join)
-                      .filter(info -> !info.isEmpty())
-                      .toList());
-              return shown;
-            });
+        .thenApply(done -> {
+          Map<String, Object> shown = new LinkedHashMap<>(page);
+          shown.put(
+              "consumers",
+              states.stream()
+                  .map(CompletableFuture::join)
+                  .filter(info -> !info.isEmpty())
+                  .toList());
+          return shown;
+        });
   }
 }

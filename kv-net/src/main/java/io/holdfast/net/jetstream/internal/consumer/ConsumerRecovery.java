@@ -60,28 +60,27 @@ public record ConsumerRecovery(
     var unusedLook =
         reads
             .bucket(stream, bucket -> bucket)
-            .whenComplete(
-                (bucket, failure) -> {
-                  if (failure == null) {
-                    checkpoints.forEach(consumer -> begin(stream, bucket, consumer));
-                    done.complete(null);
-                  } else if (Waiting.causeOf(failure) instanceof ApiError gone) {
-                    log.debug(
-                        "Discarding the saved consumers of {}: {}",
-                        stream.stream(),
-                        gone.description());
-                    done.complete(null);
-                  } else {
-                    // There may be no leader yet. Retries stop when the event loops shut down.
-                    var unusedRetry =
-                        executors
-                            .get()
-                            .schedule(
-                                () -> attempt(stream, checkpoints, done),
-                                RETRY_MILLIS,
-                                TimeUnit.MILLISECONDS);
-                  }
-                });
+            .whenComplete((bucket, failure) -> {
+              if (failure == null) {
+                checkpoints.forEach(consumer -> begin(stream, bucket, consumer));
+                done.complete(null);
+              } else if (Waiting.causeOf(failure) instanceof ApiError gone) {
+                log.debug(
+                    "Discarding the saved consumers of {}: {}",
+                    stream.stream(),
+                    gone.description());
+                done.complete(null);
+              } else {
+                // There may be no leader yet. Retries stop when the event loops shut down.
+                var unusedRetry =
+                    executors
+                        .get()
+                        .schedule(
+                            () -> attempt(stream, checkpoints, done),
+                            RETRY_MILLIS,
+                            TimeUnit.MILLISECONDS);
+              }
+            });
   }
 
   private void begin(StreamName stream, BucketView bucket, ConsumerCheckpoint from) {

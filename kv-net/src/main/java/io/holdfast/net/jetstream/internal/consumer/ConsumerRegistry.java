@@ -132,12 +132,11 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
   /** Returns a stream's consumers, sorted by name. */
   List<AbstractConsumer> of(StreamName stream) {
     var found = new ArrayList<AbstractConsumer>();
-    byName.forEach(
-        (id, consumer) -> {
-          if (id.stream().equals(stream)) {
-            found.add(consumer);
-          }
-        });
+    byName.forEach((id, consumer) -> {
+      if (id.stream().equals(stream)) {
+        found.add(consumer);
+      }
+    });
     found.sort((a, b) -> a.config().name().compareTo(b.config().name()));
     return found;
   }
@@ -173,11 +172,10 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
       deliveringTo(pattern).forEach(AbstractConsumer::wake);
       return;
     }
-    byDeliverSubject.forEach(
-        (subject, consumers) -> {
-          if (Subjects.matches(pattern, subject)) {
-            consumers.forEach(AbstractConsumer::wake);
-          }
-        });
+    byDeliverSubject.forEach((subject, consumers) -> {
+      if (Subjects.matches(pattern, subject)) {
+        consumers.forEach(AbstractConsumer::wake);
+      }
+    });
   }
 }

@@ -99,13 +99,12 @@ public final class DurableConsumers {
       if (bucket != null) {
         bucket
             .consumers()
-            .forEach(
-                (consumer, stored) -> {
-                  var definition =
-                      new Definition(
-                          bucket.id(), consumer, stored.createdEpochNanos(), stored.config());
-                  wanted.put(definition, () -> run(definition, bucket, stored));
-                });
+            .forEach((consumer, stored) -> {
+              var definition =
+                  new Definition(
+                      bucket.id(), consumer, stored.createdEpochNanos(), stored.config());
+              wanted.put(definition, () -> run(definition, bucket, stored));
+            });
       }
     }
     for (Definition definition : List.copyOf(running.keySet())) {
@@ -201,14 +200,13 @@ public final class DurableConsumers {
             0,
             position);
     return submit(bucket, wanted.name(), Command.SetConsumer.Action.CREATE, stored)
-        .exceptionallyCompose(
-            failure -> {
-              // Several workers usually create their consumer at the same time.
-              StoredConsumer winner = bucket.consumers().get(wanted.name());
-              return winner == null
-                  ? CompletableFuture.failedStage(failure)
-                  : update(bucket, winner, wanted, action);
-            });
+        .exceptionallyCompose(failure -> {
+          // Several workers usually create their consumer at the same time.
+          StoredConsumer winner = bucket.consumers().get(wanted.name());
+          return winner == null
+              ? CompletableFuture.failedStage(failure)
+              : update(bucket, winner, wanted, action);
+        });
   }
 
   private CompletionStage<Void> update(
@@ -245,16 +243,15 @@ public final class DurableConsumers {
       BucketView bucket, String name, Command.SetConsumer.Action action, StoredConsumer stored) {
     return store
         .submit(new Command.SetConsumer(bucket.id().name(), name, action, stored))
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof Outcome.Refused refused) {
-                throw switch (refused.refusal().code()) {
-                  case CONDITION_FAILED -> ApiError.consumerNotFound();
-                  case BUCKET_FULL -> new ApiError(400, 10026, "maximum consumers limit reached");
-                  default -> RefusalMapper.ofBucket(refused.refusal());
-                };
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            throw switch (refused.refusal().code()) {
+              case CONDITION_FAILED -> ApiError.consumerNotFound();
+              case BUCKET_FULL -> new ApiError(400, 10026, "maximum consumers limit reached");
+              default -> RefusalMapper.ofBucket(refused.refusal());
+            };
+          }
+        });
   }
 
   /**
@@ -266,13 +263,12 @@ public final class DurableConsumers {
       store.view().removeBucketsListener(changed);
       CompletableFuture.runAsync(this::reconcile, executor)
           .orTimeout(1, TimeUnit.SECONDS)
-          .exceptionally(
-              failure -> {
-                log.warn(
-                    "Cannot save the positions of durable consumers; some messages may be redelivered",
-                    failure);
-                return null;
-              })
+          .exceptionally(failure -> {
+            log.warn(
+                "Cannot save the positions of durable consumers; some messages may be redelivered",
+                failure);
+            return null;
+          })
           .join();
     }
   }

@@ -41,21 +41,20 @@ final class PullConsumer extends AbstractConsumer {
   @Override
   void acknowledge(Acknowledgement acknowledgement, Reply reply) {
     executor()
-        .execute(
-            () -> {
-              deliveries.acknowledge(acknowledgement, System.nanoTime());
-              reportProgress();
-              inactivity.cancel();
-              String replyTo = reply.subject();
-              if (acknowledgement.kind() == Acknowledgement.Kind.ACK_AND_NEXT) {
-                if (replyTo != null) {
-                  enqueue(replyTo, acknowledgement.request());
-                }
-              } else if (config().acks().policy() != AckPolicy.NONE) {
-                confirm(acknowledgement, reply);
-              }
-              wake();
-            });
+        .execute(() -> {
+          deliveries.acknowledge(acknowledgement, System.nanoTime());
+          reportProgress();
+          inactivity.cancel();
+          String replyTo = reply.subject();
+          if (acknowledgement.kind() == Acknowledgement.Kind.ACK_AND_NEXT) {
+            if (replyTo != null) {
+              enqueue(replyTo, acknowledgement.request());
+            }
+          } else if (config().acks().policy() != AckPolicy.NONE) {
+            confirm(acknowledgement, reply);
+          }
+          wake();
+        });
   }
 
   /** Submits a pull request whose messages go to {@code replyTo}. Thread-safe. */

@@ -49,24 +49,22 @@ final class PushConsumer extends AbstractConsumer {
       return;
     }
     executor()
-        .execute(
-            () -> {
-              deliveries.acknowledge(acknowledgement, System.nanoTime());
-              reportProgress();
-              confirm(acknowledgement, reply);
-              wake();
-            });
+        .execute(() -> {
+          deliveries.acknowledge(acknowledgement, System.nanoTime());
+          reportProgress();
+          confirm(acknowledgement, reply);
+          wake();
+        });
   }
 
   /** Handles the reply to a flow control request. Thread-safe. */
   void onFlowControlReply(String subject) {
     executor()
-        .execute(
-            () -> {
-              if (flow.onReply(subject)) {
-                wake();
-              }
-            });
+        .execute(() -> {
+          if (flow.onReply(subject)) {
+            wake();
+          }
+        });
   }
 
   @Override

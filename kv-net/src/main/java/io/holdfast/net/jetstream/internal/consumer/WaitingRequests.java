@@ -88,30 +88,28 @@ final class WaitingRequests {
 
   /** Ends the {@code no_wait} requests when no more messages are available. */
   void endNoWaitRequests() {
-    requests.removeIf(
-        request -> {
-          if (!request.endsWhenDrained()) {
-            return false;
-          }
-          if (request.isServed()) {
-            sendStatus(request, "408 Request Timeout");
-          } else {
-            router.send(ControlMessages.status(request.replyTo(), "404 No Messages"));
-          }
-          return true;
-        });
+    requests.removeIf(request -> {
+      if (!request.endsWhenDrained()) {
+        return false;
+      }
+      if (request.isServed()) {
+        sendStatus(request, "408 Request Timeout");
+      } else {
+        router.send(ControlMessages.status(request.replyTo(), "404 No Messages"));
+      }
+      return true;
+    });
   }
 
   /** Ends the requests that have timed out. */
   void expire(long now) {
-    requests.removeIf(
-        request -> {
-          boolean expired = request.isExpired(now);
-          if (expired) {
-            sendStatus(request, "408 Request Timeout");
-          }
-          return expired;
-        });
+    requests.removeIf(request -> {
+      boolean expired = request.isExpired(now);
+      if (expired) {
+        sendStatus(request, "408 Request Timeout");
+      }
+      return expired;
+    });
   }
 
   /** Sends due heartbeats, except to clients that still have a backlog to read. */

@@ -36,11 +36,10 @@ public record DirectBatches(MultiLastReader newest, Router router, Executor scan
             ? multiLast(name, bucket, many, replyTo, reply)
             : CompletableFuture.runAsync(
                 () -> inOrder(name, bucket, (DirectRequest.Batch) wanted, replyTo, reply), scans);
-    answered.exceptionally(
-        failure -> {
-          reply.noResponders();
-          return null;
-        });
+    answered.exceptionally(failure -> {
+      reply.noResponders();
+      return null;
+    });
   }
 
   private void inOrder(

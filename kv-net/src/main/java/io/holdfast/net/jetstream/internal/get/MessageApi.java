@@ -48,10 +48,8 @@ public final class MessageApi {
         .forRequest(request.reply())
         .bucket(name, bucket -> bucket)
         .thenCompose(bucket -> selector.find(name, bucket, request.reply(), scans))
-        .thenApply(
-            found ->
-                Map.of(
-                    "message", message(name, found.orElseThrow(ApiError::noMessage), withHeaders)));
+        .thenApply(found ->
+            Map.of("message", message(name, found.orElseThrow(ApiError::noMessage), withHeaders)));
   }
 
   private static Map<String, Object> message(StreamName name, Entry entry, boolean withHeaders) {

@@ -57,9 +57,8 @@ record MessageSelector(
     }
     var view = new ScanView(bucket, reply);
     return reply
-        .scan(
-            () ->
-                CompletableFuture.supplyAsync(() -> Optional.ofNullable(find(stream, view)), scans))
+        .scan(() ->
+            CompletableFuture.supplyAsync(() -> Optional.ofNullable(find(stream, view)), scans))
         .toCompletableFuture();
   }
 

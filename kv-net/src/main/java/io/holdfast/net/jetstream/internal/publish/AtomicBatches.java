@@ -95,17 +95,16 @@ public final class AtomicBatches {
 
   private void commit(StreamName name, String id, Command.Write whole, Reply reply) {
     CompletionStage<Outcome> submitted = store.submit(whole);
-    submitted.whenComplete(
-        (outcome, failure) -> {
-          if (failure != null) {
-            reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
-            if (store.isIsolatedByFullDisk()) {
-              reply.sendAway();
-            }
-          } else {
-            answer(name, id, whole, outcome, reply);
-          }
-        });
+    submitted.whenComplete((outcome, failure) -> {
+      if (failure != null) {
+        reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
+        if (store.isIsolatedByFullDisk()) {
+          reply.sendAway();
+        }
+      } else {
+        answer(name, id, whole, outcome, reply);
+      }
+    });
   }
 
   private static void answer(

@@ -104,15 +104,14 @@ record BulkWrites(LocalStore store, ClusterView cluster) {
   private void submit(StreamName name, Command command, LongSupplier revision, Reply reply) {
     reply
         .trackWrite(store.submit(command))
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
-              } else if (outcome instanceof Outcome.Refused refused) {
-                PublishService.refuse(name, refused.refusal(), List.of(), reply);
-              } else {
-                reply.send(PubAck.stored(name, revision.getAsLong(), false));
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (failure != null) {
+            reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
+          } else if (outcome instanceof Outcome.Refused refused) {
+            PublishService.refuse(name, refused.refusal(), List.of(), reply);
+          } else {
+            reply.send(PubAck.stored(name, revision.getAsLong(), false));
+          }
+        });
   }
 }

@@ -158,12 +158,11 @@ public final class StagedBatches {
   private void evictIdle() {
     LeaseTime time = now.get();
     List<Id> idle = new ArrayList<>();
-    batches.forEach(
-        (id, batch) -> {
-          if (batch.idleAfter.compareTo(time) <= 0) {
-            idle.add(id);
-          }
-        });
+    batches.forEach((id, batch) -> {
+      if (batch.idleAfter.compareTo(time) <= 0) {
+        idle.add(id);
+      }
+    });
     idle.forEach(this::drop);
   }
 

@@ -175,9 +175,8 @@ final class SourceConfig {
   /** Returns the {@code subject_transforms} field of a response. */
   static List<Map<String, Object>> mappings(BucketSource source) {
     return source.mappings().stream()
-        .map(
-            mapping ->
-                Map.<String, Object>of("src", mapping.source(), "dest", mapping.destination()))
+        .map(mapping ->
+            Map.<String, Object>of("src", mapping.source(), "dest", mapping.destination()))
         .toList();
   }
 }

@@ -182,9 +182,8 @@ final class SourceCopier {
                 upTo,
                 items.stream().map(Command.Import.Item::operation).toList());
     CompletionStage<Outcome> submitted = store.submit(command);
-    submitted.whenComplete(
-        (outcome, failure) ->
-            SourceManager.run(executor, () -> onCopied(upTo, scannedTo, outcome, failure)));
+    submitted.whenComplete((outcome, failure) ->
+        SourceManager.run(executor, () -> onCopied(upTo, scannedTo, outcome, failure)));
   }
 
   private void onCopied(

@@ -70,26 +70,22 @@ public final class SourceManager implements AutoCloseable {
         bucket
             .config()
             .sources()
-            .forEach(
-                source ->
-                    wanted.put(
-                        new Id(bucket.id(), source, BucketMode.of(bucket.config())), bucket));
+            .forEach(source ->
+                wanted.put(new Id(bucket.id(), source, BucketMode.of(bucket.config())), bucket));
       }
     }
     copiers
         .entrySet()
-        .removeIf(
-            each -> {
-              boolean gone = !wanted.containsKey(each.getKey());
-              if (gone) {
-                each.getValue().stop();
-              }
-              return gone;
-            });
-    wanted.forEach(
-        (id, bucket) ->
-            copiers.computeIfAbsent(
-                id, absent -> new SourceCopier(store, executor, bucket, id.source())));
+        .removeIf(each -> {
+          boolean gone = !wanted.containsKey(each.getKey());
+          if (gone) {
+            each.getValue().stop();
+          }
+          return gone;
+        });
+    wanted.forEach((id, bucket) ->
+        copiers.computeIfAbsent(
+            id, absent -> new SourceCopier(store, executor, bucket, id.source())));
     // Wake existing copiers too, because their source bucket may have just appeared.
     copiers.values().forEach(SourceCopier::wake);
   }

@@ -100,13 +100,12 @@ public final class StreamApi {
     router.broadcast(
         Message.of(
             "$JS.EVENT.ADVISORY.STREAM." + event + "." + name.stream(),
-            JsonBody.of(
-                body ->
-                    body.text("type", "io.nats.jetstream.advisory.v1.stream_action")
-                        .text("id", UUID.randomUUID().toString())
-                        .text("timestamp", Timestamps.format(Instant.now()))
-                        .text("stream", name.stream())
-                        .text("action", action))));
+            JsonBody.of(body ->
+                body.text("type", "io.nats.jetstream.advisory.v1.stream_action")
+                    .text("id", UUID.randomUUID().toString())
+                    .text("timestamp", Timestamps.format(Instant.now()))
+                    .text("stream", name.stream())
+                    .text("action", action))));
   }
 
   public CompletionStage<Map<String, Object>> update(ApiRequest request) {
@@ -119,14 +118,13 @@ public final class StreamApi {
         request.origin().client(), "requested new settings for bucket " + name.bucket());
     return store
         .submit(new Command.UpdateBucket(config))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Refused refused) {
-                throw RefusalMapper.ofBucket(refused.refusal());
-              }
-              advise(name, "UPDATED", "modify");
-              return info(reads.existing(name));
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            throw RefusalMapper.ofBucket(refused.refusal());
+          }
+          advise(name, "UPDATED", "modify");
+          return info(reads.existing(name));
+        });
   }
 
   private BucketConfig config(ApiRequest request) {
@@ -228,13 +226,12 @@ public final class StreamApi {
     AuditLog.action(request.origin().client(), "requested the removal of bucket " + name.bucket());
     return store
         .submit(new Command.DeleteBucket(name.bucket()))
-        .thenApply(
-            outcome -> {
-              refuseMissing(outcome);
-              consumers.closeAll(name);
-              advise(name, "DELETED", "delete");
-              return Map.of("success", true);
-            });
+        .thenApply(outcome -> {
+          refuseMissing(outcome);
+          consumers.closeAll(name);
+          advise(name, "DELETED", "delete");
+          return Map.of("success", true);
+        });
   }
 
   private static void refuseMissing(Outcome outcome) {
@@ -304,13 +301,12 @@ public final class StreamApi {
     long incarnation = body.number("incarnation", 0);
     CompletionStage<Outcome> submitted =
         incarnation == 0 ? store.submit(purge) : compact(name, incarnation, purge);
-    return submitted.thenApply(
-        outcome -> {
-          if (outcome instanceof Outcome.Refused refused) {
-            throw RefusalMapper.ofBucket(refused.refusal());
-          }
-          return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
-        });
+    return submitted.thenApply(outcome -> {
+      if (outcome instanceof Outcome.Refused refused) {
+        throw RefusalMapper.ofBucket(refused.refusal());
+      }
+      return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
+    });
   }
 
   private CompletionStage<Outcome> compact(
@@ -321,13 +317,12 @@ public final class StreamApi {
     // During an upgrade, the check cannot be atomic with the purge.
     return reads
         .bucket(name, bucket -> bucket.id().incarnation() == incarnation)
-        .thenCompose(
-            same -> {
-              if (!same) {
-                throw ApiError.streamNotFound();
-              }
-              return store.submit(purge);
-            });
+        .thenCompose(same -> {
+          if (!same) {
+            throw ApiError.streamNotFound();
+          }
+          return store.submit(purge);
+        });
   }
 
   private static Map<String, Object> purged(long count) {
@@ -343,11 +338,10 @@ public final class StreamApi {
     if (BucketMode.of(bucket.config()) == BucketMode.MIRROR) {
       sourcing
           .info(bucket)
-          .forEach(
-              source -> {
-                source.remove("subject_transforms");
-                json.put("mirror", source);
-              });
+          .forEach(source -> {
+            source.remove("subject_transforms");
+            json.put("mirror", source);
+          });
     } else if (!bucket.config().sources().isEmpty()) {
       json.put("sources", sourcing.info(bucket));
     }

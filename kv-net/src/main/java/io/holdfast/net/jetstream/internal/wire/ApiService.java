@@ -87,24 +87,22 @@ public final class ApiService implements RequestService {
       fail(route, reply, e);
       return;
     }
-    answer.whenComplete(
-        (fields, failure) -> {
-          if (failure != null) {
-            fail(route, reply, failure);
-            if (store.isIsolatedByFullDisk()) {
-              reply.sendAway();
-            }
-            return;
-          }
-          try {
-            reply.send(response(route.type(), fields));
-          } catch (RuntimeException e) {
-            // The future would swallow this exception and leave the requester waiting.
-            log.error(
-                "API request {} succeeded, but its response could not be sent", route.verb(), e);
-            fail(route, reply, e);
-          }
-        });
+    answer.whenComplete((fields, failure) -> {
+      if (failure != null) {
+        fail(route, reply, failure);
+        if (store.isIsolatedByFullDisk()) {
+          reply.sendAway();
+        }
+        return;
+      }
+      try {
+        reply.send(response(route.type(), fields));
+      } catch (RuntimeException e) {
+        // The future would swallow this exception and leave the requester waiting.
+        log.error("API request {} succeeded, but its response could not be sent", route.verb(), e);
+        fail(route, reply, e);
+      }
+    });
   }
 
   private @Nullable Route routeOf(String rest) {

@@ -166,11 +166,10 @@ public final class ClusterView {
     String preferred = request.body().objectOrEmpty("placement").textOrEmpty("preferred");
     return reads
         .bucket(request.stream(), bucket -> successor(cluster, preferred))
-        .thenCompose(
-            node -> {
-              AuditLog.action(origin.client(), "requested a leader step-down to node " + node);
-              return cluster.control().transfer(node);
-            })
+        .thenCompose(node -> {
+          AuditLog.action(origin.client(), "requested a leader step-down to node " + node);
+          return cluster.control().transfer(node);
+        })
         .thenApply(done -> Map.of("success", true));
   }
 
@@ -178,9 +177,8 @@ public final class ClusterView {
     return followers(cluster, leader())
         .filter(node -> preferred.isEmpty() ? replica(node).online() : node.equals(preferred))
         .min(Comparator.comparingLong(node -> replica(node).lag()))
-        .orElseThrow(
-            () ->
-                new ApiError(
-                    400, 10005, "no suitable peers for placement, no such follower is online"));
+        .orElseThrow(() ->
+            new ApiError(
+                400, 10005, "no suitable peers for placement, no such follower is online"));
   }
 }

@@ -64,11 +64,9 @@ public final class CopyWriter {
         entry
             .headers()
             .all(name)
-            .forEach(
-                value ->
-                    headers.addAll(
-                        List.of(
-                            name, name.equals("Nats-TTL") && value.equals("0s") ? "1s" : value)));
+            .forEach(value ->
+                headers.addAll(
+                    List.of(name, name.equals("Nats-TTL") && value.equals("0s") ? "1s" : value)));
       }
     }
     if (keepsRevisions && entry.ttl().isFinite() && entry.headers().first(EXACT_TTL).isPresent()) {
@@ -170,10 +168,8 @@ public final class CopyWriter {
       Entry entry = write.entry();
       if (entry != null
           && target.history(entry.key()).items().stream()
-              .noneMatch(
-                  found ->
-                      found.revision() == write.revision()
-                          && found.value().equals(entry.value()))) {
+              .noneMatch(found ->
+                  found.revision() == write.revision() && found.value().equals(entry.value()))) {
         throw new AlreadyExistsException(
             "bucket '" + target.name() + "' was changed during the copy: stop its writers");
       }

@@ -66,13 +66,12 @@ final class HoldfastKeepAlives {
     SeenRevisions.Write write = transport.seen().beginWrite(bucket);
     return requester
         .send(call.writing(bytes).renewing(Renewal.shortestTtl(renewals)))
-        .handle(
-            (reply, failure) -> {
-              if (failure != null) {
-                throw Failures.translate(failure);
-              }
-              return result(StreamClient.result(reply, bucket), write);
-            });
+        .handle((reply, failure) -> {
+          if (failure != null) {
+            throw Failures.translate(failure);
+          }
+          return result(StreamClient.result(reply, bucket), write);
+        });
   }
 
   private LeaseKeeper.Result result(JsonFields reply, SeenRevisions.Write write) {

@@ -62,12 +62,11 @@ public final class HoldfastReads implements Reads {
     SeenRevisions seen = transport.seen();
     return requester
         .send(Call.read("get " + Target.key(bucket, request.key()), message))
-        .thenApply(
-            reply -> {
-              var found = EntriesReply.read(StreamClient.result(reply, bucket), bucket);
-              seen.saw(bucket, found.incarnation(), found.revision());
-              return found.entries().stream().findFirst();
-            });
+        .thenApply(reply -> {
+          var found = EntriesReply.read(StreamClient.result(reply, bucket), bucket);
+          seen.saw(bucket, found.incarnation(), found.revision());
+          return found.entries().stream().findFirst();
+        });
   }
 
   @Override
@@ -97,15 +96,14 @@ public final class HoldfastReads implements Reads {
     SeenRevisions seen = transport.seen();
     return requester
         .send(Call.read("read ranges of bucket '" + bucket + "'", message))
-        .thenCompose(
-            reply -> {
-              if (isTooLarge(reply)) {
-                return Reads.super.ranges(bucket, ranges);
-              }
-              JsonFields fields = StreamClient.result(reply, bucket);
-              return CompletableFuture.completedFuture(
-                  RangeJson.results(fields, listing(fields, bucket, seen), ranges));
-            });
+        .thenCompose(reply -> {
+          if (isTooLarge(reply)) {
+            return Reads.super.ranges(bucket, ranges);
+          }
+          JsonFields fields = StreamClient.result(reply, bucket);
+          return CompletableFuture.completedFuture(
+              RangeJson.results(fields, listing(fields, bucket, seen), ranges));
+        });
   }
 
   @Override
@@ -117,18 +115,17 @@ public final class HoldfastReads implements Reads {
         .send(
             Call.read(
                 "check " + String.join(",", filters) + " of bucket '" + bucket + "'", message))
-        .thenCompose(
-            reply -> {
-              if (isTooLarge(reply)) {
-                return consumers.list(bucket, filters, false).thenApply(ListingDigest::of);
-              }
-              JsonFields fields = StreamClient.result(reply, bucket);
-              // A server that does not know the field lists the entries.
-              return CompletableFuture.completedFuture(
-                  fields.has("digest")
-                      ? new ListingDigest(fields.number("digest"), fields.number("revision"))
-                      : ListingDigest.of(listing(fields, bucket, seen)));
-            });
+        .thenCompose(reply -> {
+          if (isTooLarge(reply)) {
+            return consumers.list(bucket, filters, false).thenApply(ListingDigest::of);
+          }
+          JsonFields fields = StreamClient.result(reply, bucket);
+          // A server that does not know the field lists the entries.
+          return CompletableFuture.completedFuture(
+              fields.has("digest")
+                  ? new ListingDigest(fields.number("digest"), fields.number("revision"))
+                  : ListingDigest.of(listing(fields, bucket, seen)));
+        });
   }
 
   private static boolean isTooLarge(Reply reply) {
@@ -158,11 +155,10 @@ public final class HoldfastReads implements Reads {
     return requester
         .send(
             Call.read("list " + String.join(",", filters) + " of bucket '" + bucket + "'", message))
-        .thenCompose(
-            reply ->
-                isTooLarge(reply)
-                    ? streamed.get()
-                    : CompletableFuture.completedFuture(
-                        listing(StreamClient.result(reply, bucket), bucket, seen)));
+        .thenCompose(reply ->
+            isTooLarge(reply)
+                ? streamed.get()
+                : CompletableFuture.completedFuture(
+                    listing(StreamClient.result(reply, bucket), bucket, seen)));
   }
 }

@@ -116,32 +116,30 @@ public final class PlainWrites implements Writes {
   private CompletionStage<Long> create(
       String bucket, Operation operation, long expected, int rounds) {
     return publish(bucket, operation, expected)
-        .handle(
-            (revision, failure) -> {
-              if (failure == null) {
-                return CompletableFuture.completedFuture(revision);
-              }
-              if (!(Waiting.causeOf(failure) instanceof WrongRevisionException)) {
-                return CompletableFuture.<Long>failedFuture(Waiting.causeOf(failure));
-              }
-              if (rounds == 0) {
-                throw WireErrors.exists(Target.key(bucket, operation.key()));
-              }
-              return overMarker(bucket, operation, rounds - 1);
-            })
+        .handle((revision, failure) -> {
+          if (failure == null) {
+            return CompletableFuture.completedFuture(revision);
+          }
+          if (!(Waiting.causeOf(failure) instanceof WrongRevisionException)) {
+            return CompletableFuture.<Long>failedFuture(Waiting.causeOf(failure));
+          }
+          if (rounds == 0) {
+            throw WireErrors.exists(Target.key(bucket, operation.key()));
+          }
+          return overMarker(bucket, operation, rounds - 1);
+        })
         .thenCompose(next -> next);
   }
 
   private CompletionStage<Long> overMarker(String bucket, Operation operation, int rounds) {
     return reads
         .newest(bucket, operation.key(), Consistency.LINEARIZABLE)
-        .thenCompose(
-            found -> {
-              if (found.isPresent() && !found.get().isMarker()) {
-                throw WireErrors.exists(Target.key(bucket, operation.key()));
-              }
-              return create(bucket, operation, found.map(Entry::revision).orElse(0L), rounds);
-            });
+        .thenCompose(found -> {
+          if (found.isPresent() && !found.get().isMarker()) {
+            throw WireErrors.exists(Target.key(bucket, operation.key()));
+          }
+          return create(bucket, operation, found.map(Entry::revision).orElse(0L), rounds);
+        });
   }
 
   /** Publishes if the key is at revision {@code expected}, or unconditionally if that is -1. */
@@ -168,35 +166,31 @@ public final class PlainWrites implements Writes {
         // The TTL of such a lease is the bucket's, which is not known here.
         .send(call.writing(value.length()).renewing(renews ? Duration.ZERO : null))
         .whenComplete((reply, failure) -> numbers.settle(number))
-        .thenCompose(
-            reply -> {
-              boolean perhapsOurs =
-                  reply.attempts() > 1
-                      && reply.error().filter(WireErrors::isWrongRevision).isPresent();
-              return perhapsOurs
-                  ? resolve(target, id)
-                  : CompletableFuture.completedFuture(HoldfastWrites.acknowledged(reply, target));
-            });
+        .thenCompose(reply -> {
+          boolean perhapsOurs =
+              reply.attempts() > 1 && reply.error().filter(WireErrors::isWrongRevision).isPresent();
+          return perhapsOurs
+              ? resolve(target, id)
+              : CompletableFuture.completedFuture(HoldfastWrites.acknowledged(reply, target));
+        });
   }
 
   /** Determines whether a retry failed its condition because an earlier attempt succeeded. */
   private CompletionStage<Long> resolve(Target target, String id) {
     return reads
         .newest(target.bucket(), target.key(), Consistency.LINEARIZABLE)
-        .thenApply(
-            found -> {
-              Optional<Entry> ours =
-                  found.filter(entry -> entry.headers().first(MESSAGE_ID).orElse("").equals(id));
-              return ours.orElseThrow(
-                      () ->
-                          new IndeterminateException(
-                              "write "
-                                  + target
-                                  + ": a reply was lost and the key has since changed, so "
-                                  + "the write may have been applied; read the key before "
-                                  + "retrying"))
-                  .revision();
-            });
+        .thenApply(found -> {
+          Optional<Entry> ours =
+              found.filter(entry -> entry.headers().first(MESSAGE_ID).orElse("").equals(id));
+          return ours.orElseThrow(() ->
+                  new IndeterminateException(
+                      "write "
+                          + target
+                          + ": a reply was lost and the key has since changed, so "
+                          + "the write may have been applied; read the key before "
+                          + "retrying"))
+              .revision();
+        });
   }
 
   private static List<String> headers(Operation operation, long expected, String id) {

@@ -87,11 +87,10 @@ public final class DeferredStore implements KeyValueStore {
     return connected
         .join()
         .map(call)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new StoreClosedException(
-                        "the store for " + settings.redactedUrls() + " is closed")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new StoreClosedException(
+                    "the store for " + settings.redactedUrls() + " is closed")));
   }
 
   @Override
@@ -126,14 +125,13 @@ public final class DeferredStore implements KeyValueStore {
     return connected
         .getNow(Optional.empty())
         .map(KeyValueStore::capabilities)
-        .orElseGet(
-            () ->
-                new Capabilities(
-                    "server at " + settings.redactedUrls() + ", not connected yet",
-                    true,
-                    true,
-                    TtlPrecision.MILLIS,
-                    Durability.UNKNOWN));
+        .orElseGet(() ->
+            new Capabilities(
+                "server at " + settings.redactedUrls() + ", not connected yet",
+                true,
+                true,
+                TtlPrecision.MILLIS,
+                Durability.UNKNOWN));
   }
 
   @Override

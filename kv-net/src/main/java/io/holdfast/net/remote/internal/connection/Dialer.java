@@ -274,9 +274,8 @@ final class Dialer<C extends ServerConnection> {
     long dialing =
         links.stream()
             .filter(link -> link.attempt() != null)
-            .filter(
-                link ->
-                    isLoggingIn(link) || link.sinceChange().compareTo(FailoverTiming.DEFAULT) < 0)
+            .filter(link ->
+                isLoggingIn(link) || link.sinceChange().compareTo(FailoverTiming.DEFAULT) < 0)
             .count();
     for (long count = nodes.size() + dialing; count < wanted; count++) {
       nextSpare(refresh(LONGEST_SPARE_PAUSE)).ifPresent(link -> link.dial(true));

@@ -38,13 +38,11 @@ final class JnatsMessages {
 
   private static List<String> headers(Headers headers) {
     var found = new ArrayList<String>();
-    headers.forEach(
-        (name, values) ->
-            values.forEach(
-                value -> {
-                  found.add(name);
-                  found.add(value);
-                }));
+    headers.forEach((name, values) ->
+        values.forEach(value -> {
+          found.add(name);
+          found.add(value);
+        }));
     return found;
   }
 

@@ -285,11 +285,10 @@ final class Link<C extends ServerConnection> {
 
     @Override
     public void advertised() {
-      whileOpen(
-          () -> {
-            health().markOutdated();
-            owner.advertised(Link.this);
-          });
+      whileOpen(() -> {
+        health().markOutdated();
+        owner.advertised(Link.this);
+      });
     }
 
     @Override
@@ -300,9 +299,8 @@ final class Link<C extends ServerConnection> {
     /** A server checks permissions only when subscribing, so a correction needs a new login. */
     @Override
     public void repliesDenied() {
-      context.onEvent(
-          () ->
-              context.after(deniedBackoff.next(), () -> resetIfOpen("it may not receive replies")));
+      context.onEvent(() ->
+          context.after(deniedBackoff.next(), () -> resetIfOpen("it may not receive replies")));
     }
 
     private void resetIfOpen(String cause) {
@@ -312,12 +310,11 @@ final class Link<C extends ServerConnection> {
     }
 
     private void whileOpen(Runnable change) {
-      context.onEvent(
-          () -> {
-            if (connection.equals(open)) {
-              change.run();
-            }
-          });
+      context.onEvent(() -> {
+        if (connection.equals(open)) {
+          change.run();
+        }
+      });
     }
   }
 }

@@ -33,11 +33,10 @@ record PoolContext<C extends ServerConnection>(
 
   /** Applies an event from any thread, and lets the pool act on it. */
   void onEvent(Runnable change) {
-    mailbox.execute(
-        () -> {
-          change.run();
-          review.run();
-        });
+    mailbox.execute(() -> {
+      change.run();
+      review.run();
+    });
   }
 
   /** Like {@link #onEvent}, after a delay. */

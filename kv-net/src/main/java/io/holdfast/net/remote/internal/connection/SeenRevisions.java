@@ -71,10 +71,8 @@ public final class SeenRevisions {
     return Map.copyOf(byBucket).entrySet().stream()
         .sorted(Comparator.comparingLong(each -> -each.getValue().order))
         .limit(limit)
-        .map(
-            each ->
-                new SeenRevision(
-                    each.getKey(), each.getValue().incarnation, each.getValue().revision))
+        .map(each ->
+            new SeenRevision(each.getKey(), each.getValue().incarnation, each.getValue().revision))
         .toList();
   }
 

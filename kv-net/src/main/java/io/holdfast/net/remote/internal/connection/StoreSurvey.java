@@ -100,29 +100,27 @@ public final class StoreSurvey {
   private CompletableFuture<List<Answer>> run(List<ServerUrl> urls, Set<String> known) {
     return all(urls.stream().map(url -> askAll(url, known)).toList())
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (done, unanswered) -> {
-              ended.complete(true);
-              connector.close();
-              return List.copyOf(answers);
-            });
+        .handle((done, unanswered) -> {
+          ended.complete(true);
+          connector.close();
+          return List.copyOf(answers);
+        });
   }
 
   private CompletableFuture<Void> askAll(ServerUrl url, Set<String> known) {
     return connector
         .resolve(url)
         .toCompletableFuture()
-        .thenCompose(
-            addresses -> {
-              boolean nothingToCompare = settings.servers().size() == 1 && addresses.size() == 1;
-              return all(
-                  addresses.stream()
-                      .limit(nothingToCompare ? 0 : MAX_ADDRESSES_PER_URL)
-                      .map(address -> new Endpoint(url, address, true, null, "", false))
-                      .filter(endpoint -> !known.contains(endpoint.key()))
-                      .map(this::ask)
-                      .toList());
-            });
+        .thenCompose(addresses -> {
+          boolean nothingToCompare = settings.servers().size() == 1 && addresses.size() == 1;
+          return all(
+              addresses.stream()
+                  .limit(nothingToCompare ? 0 : MAX_ADDRESSES_PER_URL)
+                  .map(address -> new Endpoint(url, address, true, null, "", false))
+                  .filter(endpoint -> !known.contains(endpoint.key()))
+                  .map(this::ask)
+                  .toList());
+        });
   }
 
   private CompletableFuture<Void> ask(Endpoint endpoint) {

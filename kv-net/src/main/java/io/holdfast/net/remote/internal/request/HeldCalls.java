@@ -41,11 +41,10 @@ final class HeldCalls {
   /** Runs {@code start} once calls need not wait, and at the latest at {@code untilNanos}. */
   void hold(Runnable start, long untilNanos) {
     count.incrementAndGet();
-    mailbox.run(
-        () -> {
-          queue.add(new Held(start, untilNanos));
-          drain();
-        });
+    mailbox.run(() -> {
+      queue.add(new Held(start, untilNanos));
+      drain();
+    });
   }
 
   void release() {

@@ -35,16 +35,15 @@ public record RequiredRight(String bucket, String level) {
   /** Says what to ask for. Recipes read first, so their first denial understates their need. */
   static String remedy(String subject) {
     return forSubject(subject)
-        .map(
-            right ->
-                "ask for '%s: %s' in this user's buckets%s, or for that permission"
-                    .formatted(
-                        right.bucket,
-                        right.level,
-                        right.level.equals("read")
-                            ? " (locks, leases and other writers need '%s: write', or '%s: manage' to create the bucket)"
-                                .formatted(right.bucket, right.bucket)
-                            : ""))
+        .map(right ->
+            "ask for '%s: %s' in this user's buckets%s, or for that permission"
+                .formatted(
+                    right.bucket,
+                    right.level,
+                    right.level.equals("read")
+                        ? " (locks, leases and other writers need '%s: write', or '%s: manage' to create the bucket)"
+                            .formatted(right.bucket, right.bucket)
+                        : ""))
         .orElse("ask for that permission");
   }
 }

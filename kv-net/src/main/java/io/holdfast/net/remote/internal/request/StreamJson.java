@@ -38,49 +38,48 @@ public final class StreamJson {
 
   /** Encodes the body of {@code STREAM.CREATE} or {@code STREAM.UPDATE}. */
   static Bytes body(BucketConfig config) {
-    return JsonBody.of(
-        body -> {
-          body.text("name", stream(config.name()));
-          if (!config.description().isEmpty()) {
-            body.text("description", config.description());
-          }
-          StreamFlags flags = config.flags();
-          body.texts("subjects", List.of(keyPrefix(config.name()) + ">"))
-              .text("retention", "limits")
-              .number("max_consumers", -1)
-              .number("max_msgs", -1)
-              .number("max_msgs_per_subject", config.history())
-              .number("max_bytes", config.maxBytes())
-              .number("max_age", config.ttl().toNanos())
-              .number("max_msg_size", config.maxValueBytes())
-              .text("storage", config.storage() == StorageKind.FILE ? "file" : "memory")
-              .number("num_replicas", config.replicas())
-              .text("discard", flags.discardNew() ? "new" : "old")
-              .number("duplicate_window", config.duplicateWindow().toNanos())
-              .text("compression", config.compressed() ? "s2" : "none")
-              .flag("allow_direct", flags.allowDirect())
-              .flag("deny_delete", flags.denyDelete())
-              .flag("deny_purge", flags.denyPurge())
-              .flag("allow_rollup_hdrs", flags.allowRollup())
-              .optionalFlag("allow_msg_ttl", flags.perKeyTtl())
-              .optionalFlag("allow_atomic", flags.atomicBatches())
-              .optionalNumber("subject_delete_marker_ttl", config.limitMarkerTtl().toNanos(), 0);
-          if (!config.sources().isEmpty()) {
-            body.objects("sources", config.sources(), StreamJson::source);
-          }
-          Republish republish = config.republish();
-          if (republish != null) {
-            body.object(
-                "republish",
-                rule ->
-                    rule.text("src", republish.source())
-                        .text("dest", republish.destination())
-                        .optionalFlag("headers_only", republish.headersOnly()));
-          }
-          if (!config.metadata().isEmpty()) {
-            body.object("metadata", inner -> config.metadata().forEach(inner::text));
-          }
-        });
+    return JsonBody.of(body -> {
+      body.text("name", stream(config.name()));
+      if (!config.description().isEmpty()) {
+        body.text("description", config.description());
+      }
+      StreamFlags flags = config.flags();
+      body.texts("subjects", List.of(keyPrefix(config.name()) + ">"))
+          .text("retention", "limits")
+          .number("max_consumers", -1)
+          .number("max_msgs", -1)
+          .number("max_msgs_per_subject", config.history())
+          .number("max_bytes", config.maxBytes())
+          .number("max_age", config.ttl().toNanos())
+          .number("max_msg_size", config.maxValueBytes())
+          .text("storage", config.storage() == StorageKind.FILE ? "file" : "memory")
+          .number("num_replicas", config.replicas())
+          .text("discard", flags.discardNew() ? "new" : "old")
+          .number("duplicate_window", config.duplicateWindow().toNanos())
+          .text("compression", config.compressed() ? "s2" : "none")
+          .flag("allow_direct", flags.allowDirect())
+          .flag("deny_delete", flags.denyDelete())
+          .flag("deny_purge", flags.denyPurge())
+          .flag("allow_rollup_hdrs", flags.allowRollup())
+          .optionalFlag("allow_msg_ttl", flags.perKeyTtl())
+          .optionalFlag("allow_atomic", flags.atomicBatches())
+          .optionalNumber("subject_delete_marker_ttl", config.limitMarkerTtl().toNanos(), 0);
+      if (!config.sources().isEmpty()) {
+        body.objects("sources", config.sources(), StreamJson::source);
+      }
+      Republish republish = config.republish();
+      if (republish != null) {
+        body.object(
+            "republish",
+            rule ->
+                rule.text("src", republish.source())
+                    .text("dest", republish.destination())
+                    .optionalFlag("headers_only", republish.headersOnly()));
+      }
+      if (!config.metadata().isEmpty()) {
+        body.object("metadata", inner -> config.metadata().forEach(inner::text));
+      }
+    });
   }
 
   /**
@@ -92,12 +91,11 @@ public final class StreamJson {
     Map<String, Object> after = JsonFields.parse(body(wanted)).toMap();
     Map<String, Object> merged = current.toMap();
     merged.keySet().removeIf(name -> before.containsKey(name) && !after.containsKey(name));
-    after.forEach(
-        (name, value) -> {
-          if (!value.equals(before.get(name))) {
-            merged.put(name, value);
-          }
-        });
+    after.forEach((name, value) -> {
+      if (!value.equals(before.get(name))) {
+        merged.put(name, value);
+      }
+    });
     return JsonBody.ofMap(merged);
   }
 

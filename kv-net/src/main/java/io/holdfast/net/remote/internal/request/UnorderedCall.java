@@ -38,12 +38,11 @@ final class UnorderedCall extends PendingCall {
   /** Retries at once if that is safe, because the request may have been lost. */
   @Override
   void reconnected() {
-    inMailbox(
-        () -> {
-          if (route == null && !isDone() && (isWaitingToSend() || canRetry())) {
-            advance();
-          }
-        });
+    inMailbox(() -> {
+      if (route == null && !isDone() && (isWaitingToSend() || canRetry())) {
+        advance();
+      }
+    });
   }
 
   @Override

@@ -56,17 +56,15 @@ public final class ConsumerDigests {
     return watches
         .streams()
         .bucketState(bucket, Call.Lane.NORMAL)
-        .thenCompose(
-            state ->
-                state.incarnation() != listed.incarnation()
-                    ? list(query)
-                    : isUnchanged(query, listed)
-                        .thenCompose(
-                            unchanged ->
-                                unchanged
-                                    ? CompletableFuture.completedStage(
-                                        new ListingDigest(listed.hash(), state.lastRevision()))
-                                    : list(query)));
+        .thenCompose(state ->
+            state.incarnation() != listed.incarnation()
+                ? list(query)
+                : isUnchanged(query, listed)
+                    .thenCompose(unchanged ->
+                        unchanged
+                            ? CompletableFuture.completedStage(
+                                new ListingDigest(listed.hash(), state.lastRevision()))
+                            : list(query)));
   }
 
   /** Looks for newer messages last, to find any that made up for a removal in the count. */
@@ -74,11 +72,10 @@ public final class ConsumerDigests {
     return hasMessages(query, 1, listed.messages())
         // A stream that was restored from a backup may have older messages instead.
         .thenCombine(hasMessages(query, listed.newest(), 1), Boolean::logicalAnd)
-        .thenCompose(
-            kept ->
-                kept
-                    ? hasMessages(query, listed.newest() + 1, 0)
-                    : CompletableFuture.completedStage(false));
+        .thenCompose(kept ->
+            kept
+                ? hasMessages(query, listed.newest() + 1, 0)
+                : CompletableFuture.completedStage(false));
   }
 
   private CompletionStage<Boolean> hasMessages(Query query, long fromRevision, long expected) {
@@ -105,12 +102,10 @@ public final class ConsumerDigests {
         .requester()
         .send(Call.read("count the keys of bucket '" + bucket + "'", consumer.create()))
         .whenComplete((reply, failure) -> watches.transport().publish(consumer.deleteSubject()))
-        .thenApply(
-            reply -> {
-              JsonFields info = StreamClient.result(reply, bucket);
-              return info.number("num_pending", 0)
-                  + info.object("delivered").number("consumer_seq", 0);
-            });
+        .thenApply(reply -> {
+          JsonFields info = StreamClient.result(reply, bucket);
+          return info.number("num_pending", 0) + info.object("delivered").number("consumer_seq", 0);
+        });
   }
 
   private CompletionStage<ListingDigest> list(Query query) {
@@ -118,18 +113,16 @@ public final class ConsumerDigests {
     var live = new LiveEntries();
     return listing
         .retained(query.bucket(), query.filters(), false, live)
-        .thenApply(
-            revision -> {
-              var digest = ListingDigest.of(live.at(revision));
-              Entry newest = live.newest();
-              if (newest != null
-                  && live.messages() / MIN_MESSAGES_PER_FILTER >= query.filters().size()) {
-                long incarnation = newest.bucket().incarnation();
-                cache.put(
-                    query,
-                    new Listed(incarnation, newest.revision(), live.messages(), digest.hash()));
-              }
-              return digest;
-            });
+        .thenApply(revision -> {
+          var digest = ListingDigest.of(live.at(revision));
+          Entry newest = live.newest();
+          if (newest != null
+              && live.messages() / MIN_MESSAGES_PER_FILTER >= query.filters().size()) {
+            long incarnation = newest.bucket().incarnation();
+            cache.put(
+                query, new Listed(incarnation, newest.revision(), live.messages(), digest.hash()));
+          }
+          return digest;
+        });
   }
 }

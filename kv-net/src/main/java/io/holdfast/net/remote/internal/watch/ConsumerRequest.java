@@ -53,11 +53,10 @@ record ConsumerRequest(
     }
     return new Outgoing(
         subject,
-        JsonBody.of(
-            body ->
-                body.text("stream_name", stream)
-                    .text("action", "create")
-                    .object("config", config -> config(config, prefix, single))));
+        JsonBody.of(body ->
+            body.text("stream_name", stream)
+                .text("action", "create")
+                .object("config", config -> config(config, prefix, single))));
   }
 
   private void config(JsonBody config, String prefix, boolean single) {

@@ -101,11 +101,10 @@ class BusyServersSimulationTest {
             client
                 .pool
                 .start(StoreId.UNKNOWN)
-                .thenRun(
-                    () -> {
-                      scheduler.schedule(ofMillis(random.nextInt(3333)), this::renew);
-                      writeLater();
-                    });
+                .thenRun(() -> {
+                  scheduler.schedule(ofMillis(random.nextInt(3333)), this::renew);
+                  writeLater();
+                });
       }
 
       boolean hasLost() {
@@ -118,14 +117,13 @@ class BusyServersSimulationTest {
         client
             .requester
             .send(RENEWAL)
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure == null && !hasLost()) {
-                    deadline = sent.plus(SAFE);
-                  }
-                  Duration due = sent.plusMillis(3000 + random.nextInt(667));
-                  scheduler.schedule(due.minus(scheduler.elapsed()), this::renew);
-                });
+            .whenComplete((reply, failure) -> {
+              if (failure == null && !hasLost()) {
+                deadline = sent.plus(SAFE);
+              }
+              Duration due = sent.plusMillis(3000 + random.nextInt(667));
+              scheduler.schedule(due.minus(scheduler.elapsed()), this::renew);
+            });
       }
 
       void writeLater() {

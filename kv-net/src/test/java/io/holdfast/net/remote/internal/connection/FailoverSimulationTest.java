@@ -35,10 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailoverSimulationTest {
   static Stream<Arguments> faults() {
     return Stream.of(Kind.values())
-        .flatMap(
-            kind ->
-                Stream.of(State.DOWN, State.HUNG, State.ISOLATED, State.STUCK)
-                    .map(fault -> Arguments.of(kind, fault)));
+        .flatMap(kind ->
+            Stream.of(State.DOWN, State.HUNG, State.ISOLATED, State.STUCK)
+                .map(fault -> Arguments.of(kind, fault)));
   }
 
   /** A write that renews is sent after at most 11/30 of the TTL. The last tenth is a margin. */
@@ -373,12 +372,11 @@ class FailoverSimulationTest {
         world -> {
           world.servers.setAll(State.ISOLATED);
           long made =
-              world.connectionsDuring(
-                  () -> {
-                    for (int i = 0; i < 12; i++) {
-                      assertEquals(NEVER, world.renew(LEASE));
-                    }
-                  });
+              world.connectionsDuring(() -> {
+                for (int i = 0; i < 12; i++) {
+                  assertEquals(NEVER, world.renew(LEASE));
+                }
+              });
           assertTrue(made <= connections, () -> made + " connections in a minute");
           List.of("n2", "n3").forEach(host -> world.servers.set(host, State.HEALTHY));
           Duration before = world.scheduler.elapsed();
@@ -397,13 +395,12 @@ class FailoverSimulationTest {
         servers -> servers.advertised = List.of(),
         world -> {
           long made =
-              world.connectionsDuring(
-                  () -> {
-                    for (int i = 0; i < 100; i++) {
-                      world.current().abort();
-                      world.scheduler.advance(ofMillis(100));
-                    }
-                  });
+              world.connectionsDuring(() -> {
+                for (int i = 0; i < 100; i++) {
+                  world.current().abort();
+                  world.scheduler.advance(ofMillis(100));
+                }
+              });
           assertTrue(made <= 15, () -> made + " connections in 10 s");
         });
   }

@@ -44,72 +44,67 @@ class OtherStoreSimulationTest {
   @ParameterizedTest
   @CsvSource({"HUNG", "DOWN", "ISOLATED"})
   void shouldWaitForEachElectionOfItsOwnStore(State fault) {
-    simulateTwoStores(
-        world -> {
-          for (int i = 0; i < 3; i++) {
-            List.of("n1", "n2").forEach(host -> world.servers.set(host, State.ISOLATED));
-            world.servers.set(world.current().host, fault);
-            assertEquals(NEVER, world.write());
-            List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
-            world.scheduler.advance(LEASE);
-            assertNotEquals("n3", world.current().host);
-          }
-        });
+    simulateTwoStores(world -> {
+      for (int i = 0; i < 3; i++) {
+        List.of("n1", "n2").forEach(host -> world.servers.set(host, State.ISOLATED));
+        world.servers.set(world.current().host, fault);
+        assertEquals(NEVER, world.write());
+        List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
+        world.scheduler.advance(LEASE);
+        assertNotEquals("n3", world.current().host);
+      }
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"HUNG", "DOWN", "ISOLATED"})
   void shouldChangeStoresAfterOneCallIfItsOwnStaysUnusable(State fault) {
-    simulateTwoStores(
-        world -> {
-          List.of("n1", "n2").forEach(host -> world.servers.set(host, fault));
-          assertEquals(fault != State.DOWN, world.write().equals(NEVER));
-          world.scheduler.advance(Duration.ofSeconds(12));
-          assertEquals("n3", world.current().host);
-        });
+    simulateTwoStores(world -> {
+      List.of("n1", "n2").forEach(host -> world.servers.set(host, fault));
+      assertEquals(fault != State.DOWN, world.write().equals(NEVER));
+      world.scheduler.advance(Duration.ofSeconds(12));
+      assertEquals("n3", world.current().host);
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"HUNG", "DOWN", "ISOLATED"})
   void shouldNeverChangeToAnUnrelatedStore(State fault) {
-    simulateTwoStores(
-        world -> {
-          world.servers.clusters.put("n3", "unrelated");
-          List.of("n1", "n2").forEach(host -> world.servers.set(host, fault));
-          for (int i = 0; i < 6; i++) {
-            assertEquals(NEVER, world.write());
-          }
-          List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
-          world.scheduler.advance(LEASE);
-          assertWithin(RESUMPTION, world.write());
-          assertNotEquals("n3", world.current().host);
-        });
+    simulateTwoStores(world -> {
+      world.servers.clusters.put("n3", "unrelated");
+      List.of("n1", "n2").forEach(host -> world.servers.set(host, fault));
+      for (int i = 0; i < 6; i++) {
+        assertEquals(NEVER, world.write());
+      }
+      List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
+      world.scheduler.advance(LEASE);
+      assertWithin(RESUMPTION, world.write());
+      assertNotEquals("n3", world.current().host);
+    });
   }
 
   @Test
   void shouldChangeStoresAlthoughAnUnreadyNodeKeepsDisconnecting() {
-    simulateTwoStores(
-        world -> {
-          world.servers.set("n1", State.ISOLATED);
-          world.servers.set("n2", State.HUNG);
-          for (int i = 0; i < 10 && !world.current().host.equals("n3"); i++) {
-            world.current().abort();
-            world.scheduler.advance(Duration.ofSeconds(2));
-          }
-          assertEquals("n3", world.current().host);
-        });
+    simulateTwoStores(world -> {
+      world.servers.set("n1", State.ISOLATED);
+      world.servers.set("n2", State.HUNG);
+      for (int i = 0; i < 10 && !world.current().host.equals("n3"); i++) {
+        world.current().abort();
+        world.scheduler.advance(Duration.ofSeconds(2));
+      }
+      assertEquals("n3", world.current().host);
+    });
   }
 
   @Test
   void shouldNotWaitForAnEmptyNodeOfARestoredCluster() {
-    simulateTwoStores(
-        world -> {
-          world.servers.set("n2", State.DOWN);
-          world.servers.clusters.put("n2", "");
-          world.servers.set("n2", State.ISOLATED);
-          world.servers.set("n1", State.DOWN);
-          assertWithin(RESUMPTION, world.write());
-        });
+    simulateTwoStores(world -> {
+      world.servers.set("n2", State.DOWN);
+      world.servers.clusters.put("n2", "");
+      world.servers.set("n2", State.ISOLATED);
+      world.servers.set("n1", State.DOWN);
+      assertWithin(RESUMPTION, world.write());
+    });
   }
 
   @Test
@@ -134,12 +129,11 @@ class OtherStoreSimulationTest {
 
   @Test
   void shouldNotSendALateRenewalToAnotherStore() {
-    simulateTwoStores(
-        world -> {
-          List.of("n1", "n2").forEach(host -> world.servers.set(host, State.STUCK));
-          assertEquals(NEVER, world.renew(LEASE));
-          List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
-        });
+    simulateTwoStores(world -> {
+      List.of("n1", "n2").forEach(host -> world.servers.set(host, State.STUCK));
+      assertEquals(NEVER, world.renew(LEASE));
+      List.of("n1", "n2").forEach(host -> world.servers.set(host, State.HEALTHY));
+    });
   }
 
   @Test

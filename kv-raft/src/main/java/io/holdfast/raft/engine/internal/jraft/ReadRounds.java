@@ -180,14 +180,13 @@ public final class ReadRounds {
         waits
             .await(index)
             .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (applied, late) -> {
-                  if (late == null) {
-                    readers.confirmed();
-                  } else {
-                    fail(readers, new Status(RaftError.ETIMEDOUT, "this node is behind"));
-                  }
-                });
+            .whenComplete((applied, late) -> {
+              if (late == null) {
+                readers.confirmed();
+              } else {
+                fail(readers, new Status(RaftError.ETIMEDOUT, "this node is behind"));
+              }
+            });
   }
 
   /** Refers to no entry, so a follower of any release checks only the term. */

@@ -78,11 +78,10 @@ final class DiskHeadroom {
 
   /** Records that the log has started a preallocated or oversized segment. */
   void taken(boolean wasSpare, int bytes) {
-    update(
-        () -> {
-          spare &= !wasSpare;
-          inUse += bytes;
-        });
+    update(() -> {
+      spare &= !wasSpare;
+      inUse += bytes;
+    });
   }
 
   /**

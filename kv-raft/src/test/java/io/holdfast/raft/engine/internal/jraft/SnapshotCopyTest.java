@@ -198,13 +198,12 @@ class SnapshotCopyTest {
   @Test
   void shouldFailWhenTheOfferedSnapshotIsReplaced() throws Exception {
     SnapshotCopy copy =
-        copy(
-            answer -> {
-              if (asked.size() == 1) {
-                replace();
-              }
-              return answer;
-            });
+        copy(answer -> {
+          if (asked.size() == 1) {
+            replace();
+          }
+          return answer;
+        });
 
     assertFalse(copy.isOk());
     assertTrue(copy.toString().contains("is not available"), copy::toString);

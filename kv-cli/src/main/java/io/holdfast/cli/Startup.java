@@ -81,7 +81,7 @@ final class Startup {
   private static void preloadClient() {
     for (var type : List.of(BucketCommand.class, ClientOptions.class)) {
       for (var field : type.getDeclaredFields()) {
-        var unused = field.getAnnotations();
+        var _ = field.getAnnotations();
       }
     }
     ClientLibraries.preload();

@@ -293,13 +293,16 @@ class KvCommandTest {
   @Tag("extended")
   @Timeout(50)
   void shouldDescribeABucketWhoseKeysCannotBeListed(@TempDir Path folder) throws Exception {
-    String config =
-        """
-        jetstream { store_dir: "%s" }
-        accounts { A { jetstream: {max_consumers: 1}, users: [{user: app, password: p}] } }
-        no_auth_user: app
-        """;
-    Path file = Files.writeString(folder.resolve("nats.conf"), config.formatted(folder));
+
+    Path file =
+        Files.writeString(
+            folder.resolve("nats.conf"),
+            """
+            jetstream { store_dir: "%s" }
+            accounts { A { jetstream: {max_consumers: 1}, users: [{user: app, password: p}] } }
+            no_auth_user: app
+            """
+                .formatted(folder));
     try (var nats = NatsServerProcess.startByFileOrSkip(file);
         var store = RemoteStore.connect(RemoteOptions.to(nats.url()).build())) {
       var bucket = store.createBucket(BucketConfig.of("b"));

@@ -66,7 +66,7 @@ class LockCommandTest {
       assertTrue(alone.endsWith("\nand is not known to be waiting for another lock\n"), alone);
 
       // A handle may be released by another thread, so this is a wait like any other.
-      var unused = thread.submit(() -> locks.mutex("orders").acquire(LONG));
+      var _ = thread.submit(() -> locks.mutex("orders").acquire(LONG));
       Eventually.until(LONG, "a waiter", () -> !locks.status("orders").waiters().isEmpty());
       String stuck = lock.done("why", "orders");
       assertTrue(stuck.contains("\nand waits for orders: a deadlock\n"), stuck);

@@ -85,7 +85,7 @@ class StatusCommandTest {
       one.submit(() -> locks.mutex("ledger").acquire(LONG)).get();
       other.submit(() -> locks.readWriteLock("-stock").readLock().acquire(LONG)).get();
       var writer = one.submit(() -> locks.readWriteLock("-stock").writeLock().acquire(LONG));
-      var unused = other.submit(() -> locks.mutex("ledger").acquire(LONG));
+      var _ = other.submit(() -> locks.mutex("ledger").acquire(LONG));
 
       repair(await("deadlock"));
       assertTrue(writer.get().held());

@@ -237,7 +237,7 @@ public final class ConfigEdit {
 
   private ConfigEdit checkedCopy() {
     if (!operations.isEmpty() || order.isEmpty()) {
-      var unused = new Transaction(conditions(), List.copyOf(operations.values()));
+      var _ = new Transaction(conditions(), List.copyOf(operations.values()));
     }
     return copy();
   }
@@ -336,7 +336,7 @@ public final class ConfigEdit {
       return Waiting.on(running);
     } catch (InterruptedException e) {
       // The edit goes on, and must not overwrite this thread's next write.
-      var unused = WriteTurns.inTurn(bucket, committer -> running);
+      var _ = WriteTurns.inTurn(bucket, committer -> running);
       throw e;
     }
   }

@@ -112,7 +112,7 @@ class FleetTest {
     world.time().advance(SOON);
     settings.get(world.server().store().deleteBucketAsync(SettingsWriter.BUCKET));
     world.time().advance(SOON);
-    var unused = new SettingsWriter(world);
+    var _ = new SettingsWriter(world);
 
     assertEquals(State.STALE, fleet().instances().get(0).state());
   }

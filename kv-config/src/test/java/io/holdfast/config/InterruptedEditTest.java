@@ -27,7 +27,7 @@ class InterruptedEditTest {
 
       Thread.currentThread().interrupt();
       assertThrows(InterruptedException.class, edit::commit);
-      var unused = bucket.putAsync("limit", Bytes.utf8("later"));
+      var _ = bucket.putAsync("limit", Bytes.utf8("later"));
       time.advance(Duration.ofMillis(1));
 
       assertEquals("later", bucket.get("limit").orElseThrow().value().utf8());

@@ -151,7 +151,7 @@ public final class Headers {
     for (int at = valueStart(text, name, 0); at >= 0; at = valueStart(text, name, at)) {
       values.add(valueAt(text, at));
     }
-    return values;
+    return List.copyOf(values);
   }
 
   /** Returns the index after the colon of the next line with this name, or -1. */
@@ -269,7 +269,7 @@ public final class Headers {
         lines.add(line);
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Decodes as Latin-1, which round-trips arbitrary bytes. */

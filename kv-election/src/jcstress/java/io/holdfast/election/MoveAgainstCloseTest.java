@@ -40,6 +40,7 @@ import org.openjdk.jcstress.infra.results.LLLL_Result;
     desc = "one task at a time, and none is left")
 @Outcome(expect = Expect.FORBIDDEN, desc = "two tasks, a leaked partition, or a close that hangs")
 @State
+@SuppressWarnings("this-escape") // jcstress may subclass a test, but overrides nothing.
 public class MoveAgainstCloseTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 

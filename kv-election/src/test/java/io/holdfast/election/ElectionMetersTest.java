@@ -195,7 +195,7 @@ class ElectionMetersTest {
 
   @Test
   void shouldReportZeroBeforeTheFirstCampaignEnds() {
-    var unused = election.campaignAsync(Bytes.utf8("m"));
+    var _ = election.campaignAsync(Bytes.utf8("m"));
 
     assertEquals(0, campaigns("elected"));
     assertEquals(0, campaigns("withdrawn"));

@@ -34,7 +34,7 @@ public class GrantAgainstCloseTest {
   /** Runs outside the client's mailbox, as on a scheduler with threads. */
   @Actor
   public void grant() {
-    var unused =
+    var _ =
         AsyncSection.run(
             () -> CompletableFuture.completedFuture(held),
             hold -> {
@@ -45,7 +45,7 @@ public class GrantAgainstCloseTest {
 
   @Actor
   public void close() {
-    var unused = clients.first.closeAsync();
+    var _ = clients.first.closeAsync();
   }
 
   @Arbiter

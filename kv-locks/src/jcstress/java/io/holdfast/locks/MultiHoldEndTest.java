@@ -40,7 +40,7 @@ public class MultiHoldEndTest {
 
   @Actor
   public void close() {
-    var unused = locks.closeAsync();
+    var _ = locks.closeAsync();
   }
 
   @Arbiter

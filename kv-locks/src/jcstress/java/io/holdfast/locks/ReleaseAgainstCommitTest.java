@@ -30,13 +30,13 @@ public class ReleaseAgainstCommitTest {
 
   @Actor
   public void holder() {
-    var unused = hold.releaseAsync();
+    var _ = hold.releaseAsync();
   }
 
   @Actor
   public void commit() {
     if (hold.deferred().removeKeeper(transaction)) {
-      var unused = hold.releaseAsync();
+      var _ = hold.releaseAsync();
     }
   }
 

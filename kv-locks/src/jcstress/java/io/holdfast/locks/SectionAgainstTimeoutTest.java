@@ -38,7 +38,7 @@ public class SectionAgainstTimeoutTest {
 
   @Actor
   public void grant() {
-    var unused = blocker.releaseAsync();
+    var _ = blocker.releaseAsync();
   }
 
   @Actor

@@ -28,12 +28,12 @@ public class TwoCountDownsTest {
 
   @Actor
   public void first() {
-    var unused = latch.countDownAsync();
+    var _ = latch.countDownAsync();
   }
 
   @Actor
   public void second() {
-    var unused = latch.countDownAsync();
+    var _ = latch.countDownAsync();
   }
 
   @Arbiter

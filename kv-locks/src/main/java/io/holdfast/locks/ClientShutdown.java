@@ -86,7 +86,7 @@ final class ClientShutdown {
     checkNotNegative(longest);
     Runnable endLeases = endingLeases();
     session.post(() -> {
-      var unused =
+      var _ =
           drained.thenRun(() -> session.giveUpAfter(DrainLimit.of(session.options), leasesEnded));
       holds.whenEmpty(endLeases);
       session.calls.close();
@@ -101,7 +101,7 @@ final class ClientShutdown {
 
   /** Waits for phase 1, and then for phase 3 no longer than the close timeout. */
   DrainReport drainBounded(Duration longest) throws InterruptedException {
-    var unused = drainAsync(longest);
+    var _ = drainAsync(longest);
     try {
       // The close timeout may be zero, but even a healthy scheduler needs some time.
       Duration limit =
@@ -197,8 +197,7 @@ final class ClientShutdown {
     session.calls.close();
     closeObservations.run();
     var unusedEnd = leasesEnded.thenRun(() -> session.post(this::completePendingReleases));
-    var unused =
-        holds.closeLeases(closing).whenComplete((nothing, error) -> leasesEnded.complete(null));
+    var _ = holds.closeLeases(closing).whenComplete((nothing, error) -> leasesEnded.complete(null));
   }
 
   private void completePendingReleases() {

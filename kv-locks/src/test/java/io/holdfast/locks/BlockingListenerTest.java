@@ -116,7 +116,7 @@ class BlockingListenerTest {
     var told = new CompletableFuture<LossReason>();
     acquire("b").onLost(told::complete);
 
-    var unused = locks.closeAsync();
+    var _ = locks.closeAsync();
 
     assertEquals(new LossReason.Closed(), get(told));
     goOn.complete(new LossReason.Closed());

@@ -101,7 +101,7 @@ class ClientErrorTest {
   void shouldDeleteALeaseWithOnlyWaitersAfterARestartEvenIfOthersExpire() {
     ((ClosingClient) alice).expireAfterErrors();
     bob.acquire("a");
-    var unused = alice.mutex("a").acquireAsync(LONG);
+    var _ = alice.mutex("a").acquireAsync(LONG);
     world.settle();
 
     restart();
@@ -114,7 +114,7 @@ class ClientErrorTest {
   void shouldCompleteAnUnansweredReleaseAtARestart() {
     var held = acquire("a");
     link.stall("commitAsync");
-    var unused = held.releaseAsync();
+    var _ = held.releaseAsync();
     world.settle();
 
     restart();
@@ -193,7 +193,7 @@ class ClientErrorTest {
   @Test
   void shouldLeaveNoTimerOrWatchAfterClose() {
     bob.acquire("busy");
-    var unused = alice.mutex("busy").acquireAsync(LONG);
+    var _ = alice.mutex("busy").acquireAsync(LONG);
     var held = (HeldLock) world.get(alice.mutex("a").atMost(LONG).acquireAsync(LONG));
     world.get(held.restartMaximumAsync(LONG));
     world.time.advance(TTL.plusSeconds(1));

@@ -31,7 +31,7 @@ class CloseDuringWorkTest {
 
   private void start(Mutex mutex, CompletionStage<Void> stage) {
     var started = new CompletableFuture<>();
-    var unused =
+    var _ =
         mutex.whileHeldAsync(
             LONG,
             held -> {
@@ -118,7 +118,7 @@ class CloseDuringWorkTest {
   void shouldBreakABarrierBeforeTheCloseCompletes() {
     alice.link.delay(ofMillis(20));
     start(alice.locks.mutex("a"), work);
-    var unused = alice.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
+    var _ = alice.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
     var other = bob.locks.cyclicBarrier("round", 3).awaitAsync(LONG);
     world.time.advance(ofSeconds(1));
     alice.link.failNext("commitAsync", new UnavailableException("no leader"));
@@ -150,7 +150,7 @@ class CloseDuringWorkTest {
     start(alice.locks.mutex("a"), work);
     alice.acquire("plain");
     bob.acquire("busy");
-    var unused = alice.queue("busy");
+    var _ = alice.queue("busy");
     alice.link.failNext("commitAsync", new UnavailableException("no leader"));
     alice.link.failNext("commitAsync", new UnavailableException("no leader"));
 
@@ -179,7 +179,7 @@ class CloseDuringWorkTest {
     world.time.advance(ofSeconds(6));
 
     try (var log = new LogText()) {
-      var unused = alice.locks.closeAsync();
+      var _ = alice.locks.closeAsync();
       world.time.advance(ofMillis(2900));
       assertEquals(0, log.lines("under the locks [a]"), "the lock is still safe");
       world.time.advance(ofMillis(200));

@@ -37,7 +37,7 @@ class DeferredReleaseTest {
     @Override
     public Cancellation schedule(Duration delay, Runnable task) {
       if (delay.compareTo(LIMIT.minusSeconds(5)) > 0 && delay.compareTo(LIMIT) <= 0) {
-        var unused = CompletableFuture.runAsync(task);
+        var _ = CompletableFuture.runAsync(task);
       }
       return () -> {};
     }

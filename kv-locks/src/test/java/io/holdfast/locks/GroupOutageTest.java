@@ -56,7 +56,7 @@ class GroupOutageTest {
   void shouldReportOnlyTheDeadMemberAfterTheGroupsBucketIsDeleted() {
     joinAndObserve();
 
-    var unused = world.server().store().deleteBucketAsync(Leases.BUCKET);
+    var _ = world.server().store().deleteBucketAsync(Leases.BUCKET);
     dying.scheduler().kill();
     world.time().advance(TTL.multipliedBy(3));
 

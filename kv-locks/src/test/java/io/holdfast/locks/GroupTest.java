@@ -216,7 +216,7 @@ class GroupTest {
     alice.link.cut();
     world.time.advance(TTL);
 
-    var unused = membership.leaveAsync();
+    var _ = membership.leaveAsync();
     alice.link.heal();
     world.time.advance(TTL.multipliedBy(3));
 

@@ -102,7 +102,7 @@ class InterruptedWaitTest {
     clock.step(TTL.dividedBy(2).toNanos());
     link.cut();
 
-    interruptWhileItWaits(unused -> {
+    interruptWhileItWaits(_ -> {
       held.ensureHeldFor(TTL.multipliedBy(44).dividedBy(100));
       return "ensured";
     });

@@ -128,7 +128,7 @@ class KeepAliveTest {
     Lease kept = world.get(leases.grantAsync(TTL));
     kept.keepAlive();
     for (int i = 0; i < 20; i++) {
-      var unused = world.get(leases.grantAsync(TTL)).renewAsync();
+      var _ = world.get(leases.grantAsync(TTL)).renewAsync();
     }
     world.settle();
     assertEquals(8, requests.size());

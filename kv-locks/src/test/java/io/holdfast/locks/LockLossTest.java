@@ -436,7 +436,7 @@ class LockLossTest {
     world.settle();
     assertFalse(ensured.isDone(), "no renewal has confirmed it");
 
-    var unused = held.releaseAsync();
+    var _ = held.releaseAsync();
     world.settle();
 
     var failure = assertThrows(CompletionException.class, ensured::join);

@@ -13,7 +13,7 @@ class LockNamesTest {
   @Test
   void shouldListOnlyLocksWithAHolderOrWaiter() {
     alice.acquire("front door, ground floor");
-    var unused = bob.queue("front door, ground floor");
+    var _ = bob.queue("front door, ground floor");
     alice.acquire("attic.hatch");
     world.get(alice.acquire("cellar").releaseAsync());
 

@@ -30,7 +30,7 @@ class LocksCloseTest {
     alice.acquire("b");
     alice.acquire("c");
     alice.link.plan(transaction -> true, Link.Fault.LOSE_REQUEST);
-    var unused = stuck.releaseAsync();
+    var _ = stuck.releaseAsync();
     world.settle();
 
     world.get(alice.locks.closeAsync());
@@ -43,7 +43,7 @@ class LocksCloseTest {
   @Test
   void shouldSendNoRequestsAfterClose() {
     alice.acquire("a");
-    var unused = alice.queue("a");
+    var _ = alice.queue("a");
     var rests = alice.locks.mutex("b").atLeast(Duration.ofMinutes(30)).acquireAsync(LONG);
     world.get(world.get(rests).releaseAsync());
     world.time.advance(TTL);
@@ -66,7 +66,7 @@ class LocksCloseTest {
     var store = InMemoryStore.open(time, meters);
     for (int i = 0; i < 100; i++) {
       var locks = Locks.on(store, LocksOptions.on(time).random(new SplittableRandom(i)));
-      var unused = locks.mutex("a").acquireAsync(LONG);
+      var _ = locks.mutex("a").acquireAsync(LONG);
       var unused2 = locks.mutex("a").acquireAsync(LONG);
       locks.observe("a", new Silent());
       time.advance(TTL);

@@ -134,7 +134,7 @@ class MultiLockTest {
     world.get(bob.locks.evictAsync("b", holder));
     world.get(held.lost());
 
-    var unused = held.releaseAsync();
+    var _ = held.releaseAsync();
     world.settle();
 
     assertTrue(world.get(bob.locks.mutex("a").tryAcquireAsync()).isPresent());

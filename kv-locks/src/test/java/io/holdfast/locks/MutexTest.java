@@ -110,7 +110,7 @@ class MutexTest {
     bob.link.writes().clear();
     bob.link.reads().clear();
 
-    var unused = bob.ask("a");
+    var _ = bob.ask("a");
     world.settle();
 
     assertEquals(List.of("commitAsync", "commitAsync"), bob.link.writes(), "a try and a ticket");
@@ -136,7 +136,7 @@ class MutexTest {
     for (int i = 0; i < 10; i++) {
       var waiter = world.peer("waiter" + i);
       waiters.add(waiter);
-      var unused = waiter.queue("a");
+      var _ = waiter.queue("a");
     }
     waiters.forEach(waiter -> waiter.link.reads().clear());
     waiters.forEach(waiter -> waiter.link.events().clear());
@@ -171,7 +171,7 @@ class MutexTest {
   @Test
   void shouldQueueWithOneWriteWhenTheLockIsKnownToHaveWaiters() {
     alice.acquire("a");
-    var unused = alice.queue("a");
+    var _ = alice.queue("a");
     alice.link.writes().clear();
 
     var unused2 = alice.queue("a");
@@ -209,7 +209,7 @@ class MutexTest {
   @Test
   void shouldSkipADeadWaiter() {
     var held = alice.acquire("a");
-    var unused = bob.queue("a");
+    var _ = bob.queue("a");
     var carols = carol.queue("a");
 
     bob.scheduler.kill();

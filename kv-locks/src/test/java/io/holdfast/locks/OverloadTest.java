@@ -151,7 +151,7 @@ class OverloadTest {
         1_000,
         4,
         i -> {
-          var unused =
+          var _ =
               locks
                   .multiLock("a" + i, "busy")
                   .acquireAsync(PATIENCE)
@@ -376,7 +376,7 @@ class OverloadTest {
           if (exit == Exit.CANCEL) {
             cancelAfter(patience, call);
           }
-          var unused =
+          var _ =
               call.whenComplete((held, error) -> {
                 if (error != null) {
                   failures.add(error);
@@ -467,7 +467,7 @@ class OverloadTest {
       cancelAfter(PATIENCE, call);
     }
     whenGranted(call, granted, number);
-    var unused =
+    var _ =
         call.thenAccept(grant ->
             succeeded +=
                 grant.isPresent() && world.time.elapsed().compareTo(lastUseful) < 0 ? 1 : 0);
@@ -475,7 +475,7 @@ class OverloadTest {
 
   private void whenGranted(
       CompletableFuture<Optional<Runnable>> call, List<Integer> order, int number) {
-    var unused =
+    var _ =
         call.thenAccept(grant ->
             grant.ifPresent(release -> {
               order.add(number);

@@ -77,7 +77,7 @@ class ParkedWaitersTest {
 
     // Each waiter is the oldest of its client for only 40 ms.
     for (int i = 0; i < 520; i++) {
-      var unused =
+      var _ =
           recipe
               .tryAcquire(clients.get(i % 2).locks, Duration.ofMillis(500))
               .thenAccept(grant -> grant.ifPresent(release -> granted.incrementAndGet()));

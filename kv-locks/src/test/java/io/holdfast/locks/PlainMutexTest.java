@@ -273,7 +273,7 @@ class PlainMutexTest {
                 if (!loseReply.getAndSet(false)) {
                   return super.updateAsync(key, value, revision, options);
                 }
-                var unused =
+                var _ =
                     server
                         .bucketAsync("locks")
                         .thenCompose(locks -> locks.putAsync("lock.a", Bytes.EMPTY, options));
@@ -372,7 +372,7 @@ class PlainMutexTest {
 
   /** Releases after a millisecond, and asks for it at the same instant. */
   private void takeAgainAndAgain(Mutex mutex) {
-    var unused =
+    var _ =
         mutex
             .acquireAsync(LONG)
             .thenAccept(held -> {
@@ -382,7 +382,7 @@ class PlainMutexTest {
   }
 
   private void comeBack(MutexHandle held, Mutex mutex) {
-    var unused = held.releaseAsync().thenRun(() -> takeAgainAndAgain(mutex));
+    var _ = held.releaseAsync().thenRun(() -> takeAgainAndAgain(mutex));
   }
 
   /** Without latency. */

@@ -134,7 +134,7 @@ class ReadWriteLockTest {
     for (int i = 0; i < 5; i++) {
       var waiter = world.peer("waiter" + i);
       waiters.add(waiter);
-      var unused = queued(askToWrite(waiter));
+      var _ = queued(askToWrite(waiter));
     }
     waiters.forEach(waiter -> waiter.link.events().clear());
     waiters.forEach(waiter -> waiter.link.reads().clear());
@@ -409,7 +409,7 @@ class ReadWriteLockTest {
     world.get(holder.releaseAsync());
 
     waiting.forEach(each -> {
-      var unused = each.thenCompose(Hold::releaseAsync);
+      var _ = each.thenCompose(Hold::releaseAsync);
     });
     waiting.forEach(each -> assertTrue(world.get(each).token().isAfter(holder.token())));
     assertTrue(world.time.elapsed().compareTo(Duration.ofSeconds(1)) < 0, "by events alone");

@@ -31,7 +31,7 @@ class ReaderAdmissionTest {
     var clients = IntStream.range(0, clientCount).mapToObj(this::client).toList();
     var calls = read(clients, readers);
 
-    var unused = writer.releaseAsync();
+    var _ = writer.releaseAsync();
     world.time.advance(ROUND_TRIP.multipliedBy(4));
 
     assertEquals(readers, calls.stream().filter(CompletableFuture::isDone).count());
@@ -73,7 +73,7 @@ class ReaderAdmissionTest {
     var client = client(0);
     var calls = read(List.of(client), 10);
     int writes = client.link.writes().size();
-    var unused = writer.releaseAsync();
+    var _ = writer.releaseAsync();
     assertTrue(world.time.runUntil(() -> client.link.writes().size() > writes, LONG));
 
     calls.remove(5).cancel(false);

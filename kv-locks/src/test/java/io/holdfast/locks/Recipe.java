@@ -45,9 +45,9 @@ enum Recipe {
         grant.thenApply(result ->
             result.map(hold ->
                 () -> {
-                  var unused = release.apply(hold);
+                  var _ = release.apply(hold);
                 }));
-    var unused = call.whenComplete((result, error) -> grant.cancel(false));
+    var _ = call.whenComplete((result, error) -> grant.cancel(false));
     return call;
   }
 }

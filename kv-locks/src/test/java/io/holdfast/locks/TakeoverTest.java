@@ -81,12 +81,12 @@ class TakeoverTest {
     alice.acquire("a");
     bob.acquire("b");
     for (int i = 0; i < 20; i++) {
-      var unused = alice.queue("a");
+      var _ = alice.queue("a");
     }
     bob.link.reads().clear();
     bob.link.events().clear();
     int before = bob.link.entriesListed();
-    var unused = bob.queue("a");
+    var _ = bob.queue("a");
 
     world.time.advance(Duration.ofMillis(990));
 
@@ -144,7 +144,7 @@ class TakeoverTest {
     var held = alice.acquire("a");
     for (int i = 0; i < 20; i++) {
       var dead = world.peer("dead" + i);
-      var unused = dead.queue("a");
+      var _ = dead.queue("a");
       dead.scheduler.kill();
     }
     var waiting = bob.queue("a");

@@ -101,7 +101,7 @@ class WaitChainTest {
     // Reported for another library: deadlocks cannot be diagnosed.
     // https://github.com/redisson/redisson/issues/4460
     MutexHandle orders = on(first, () -> one.mutex("orders").acquire(LONG));
-    var unused = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());
+    var _ = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());
     queued.add(queue(second, two, "orders"));
 
     assertEquals(Optional.empty(), one.waitChain("stock").deadlock());

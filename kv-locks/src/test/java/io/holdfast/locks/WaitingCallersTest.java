@@ -54,7 +54,7 @@ class WaitingCallersTest {
   /** The room of a lock, of which each hold takes a share. */
   private static final int ROOM = 6_000;
 
-  private record Way(int share, BiFunction<Locks, Duration, CompletableFuture<?>> acquire) {
+  record Way(int share, BiFunction<Locks, Duration, CompletableFuture<?>> acquire) {
     static Way of(int share, Function<Locks, Acquirable> lock) {
       return new Way(share, (locks, timeout) -> lock.apply(locks).acquireAsync(timeout));
     }
@@ -253,7 +253,7 @@ class WaitingCallersTest {
         Duration deadline = world.time.elapsed().plus(limit).plus(TICKET_REMOVAL);
         unfinished++;
         var call = way.acquire.apply(locks, timeout);
-        var unused =
+        var _ =
             call.whenComplete((held, error) -> {
               unfinished--;
               check(world.time.elapsed().compareTo(deadline) <= 0, "a call ended late");
@@ -280,7 +280,7 @@ class WaitingCallersTest {
         earlier.add(began);
         int[] lastTurn = {Integer.MAX_VALUE};
         world.time.schedule(race, () -> lastTurn[0] = grants + unfinished);
-        var unused =
+        var _ =
             call(kind.ways().get(withValue ? 2 : 0), FOREVER, hold)
                 .thenAccept(held -> {
                   check(earlier.element().plus(race).compareTo(began) >= 0, "out of order");
@@ -293,7 +293,7 @@ class WaitingCallersTest {
       }
 
       private void checkValue(boolean expected) {
-        var unused =
+        var _ =
             locks
                 .holderAsync("a")
                 .thenAccept(holder ->
@@ -324,7 +324,7 @@ class WaitingCallersTest {
             () -> {
               taken -= share;
               unfinished--;
-              var unused =
+              var _ =
                   held instanceof Hold one ? one.releaseAsync() : ((MultiHold) held).releaseAsync();
             });
       }
@@ -351,7 +351,7 @@ class WaitingCallersTest {
 
       void close() {
         closed = true;
-        var unused = locks.closeAsync();
+        var _ = locks.closeAsync();
       }
 
       @Override

@@ -132,7 +132,7 @@ record ClusterSetting(ClusterOptions options) {
 
   /** Checks the peer address without binding it. */
   void checkSettings(boolean insecure) {
-    var unused = peerAddress(insecure);
+    var _ = peerAddress(insecure);
   }
 
   private ListenAddress peerAddress(boolean insecure) {

@@ -494,7 +494,7 @@ public final class HoldfastNode implements AutoCloseable {
      * @return this builder
      */
     public Builder clientAdvertise(String address) {
-      var unused = PeerAddress.parse("the advertised client endpoint", address); // validates it
+      var _ = PeerAddress.parse("the advertised client endpoint", address); // validates it
       advertise = address;
       return this;
     }

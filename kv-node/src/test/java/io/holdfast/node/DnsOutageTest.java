@@ -52,7 +52,7 @@ class DnsOutageTest {
   private static final String NAME = "kv.example";
   private static final String WARNING = "The DNS lookup of host '" + NAME + "'";
 
-  private enum Kind {
+  enum Kind {
     CLUSTER,
     STANDALONE,
     STANDALONE_WITH_TLS,

@@ -53,7 +53,7 @@ public record ClusterOptions(
   public ClusterOptions {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     ClusterNode.checkName(self);
-    var unused = Roster.founding(nodes); // rejects duplicate addresses
+    var _ = Roster.founding(nodes); // rejects duplicate addresses
     if (token == null ? !nodes.containsKey(self) : !token.self().name().equals(self)) {
       throw new InvalidArgumentException(
           token == null

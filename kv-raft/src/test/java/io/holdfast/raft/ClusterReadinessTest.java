@@ -62,7 +62,7 @@ class ClusterReadinessTest {
       int leader = nodes.leader();
       int follower = 1 + leader % 3;
       nodes.stop(follower);
-      var unused =
+      var _ =
           TestCluster.once(() -> nodes.store(leader).openOrCreateBucket(BucketConfig.of("missed")));
       peers.holdApply(follower, applying);
       try {

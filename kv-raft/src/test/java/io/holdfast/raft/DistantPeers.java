@@ -192,7 +192,7 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
     }
 
     private void after(long nanos, Runnable task) {
-      var unused = network.schedule(task, nanos, TimeUnit.NANOSECONDS);
+      var _ = network.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -113,7 +113,7 @@ final class DurableStoreBench {
     for (int i = 0; i < MANY; i++) {
       places.acquire();
       var answer = store.submit(put(i));
-      var unused =
+      var _ =
           answer.whenComplete((outcome, failure) -> {
             if (failure != null) {
               failed.increment();

@@ -176,7 +176,7 @@ class DurableStoreTimeTest {
       grant(store);
       for (int i = 1; i < leases; i++) {
         var put = Operation.Put.of("lease" + i, Bytes.EMPTY).withTtl(Ttl.of(TTL));
-        var unused = store.submit(Command.Write.of("leases", put));
+        var _ = store.submit(Command.Write.of("leases", put));
       }
       touch(store);
       assertEquals(leases + 1, store.bucket("leases").status().keys());

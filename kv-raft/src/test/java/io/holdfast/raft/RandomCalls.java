@@ -51,7 +51,7 @@ final class RandomCalls implements AutoCloseable {
           int node = random.nextBoolean() ? leader.getAsInt() - 1 : random.nextInt(nodes.size());
           send(callers.get(node), random.nextBoolean() ? Kind.GET : Kind.PUT, random.nextInt(KEYS));
         };
-    var unused = thread.scheduleWithFixedDelay(next, 0, 3, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(next, 0, 3, TimeUnit.MILLISECONDS);
   }
 
   private void send(Caller caller, Kind kind, int keyNumber) {

@@ -105,7 +105,7 @@ final class StateAtSizeBench {
   private void put(LocalStore store, int key) throws InterruptedException {
     places.acquire();
     puts++;
-    var unused =
+    var _ =
         store
             .submit(command(key))
             .whenComplete((outcome, failure) -> {

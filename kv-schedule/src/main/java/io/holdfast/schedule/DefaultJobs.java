@@ -245,8 +245,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
       return awaitShutdown(limit, leavingAlready).thenApply(left -> idle.isDone());
     }
     if (tryBeginDrain()) {
-      var unused =
-          spread != null ? spread.leave() : runners.detached().thenRun(() -> handOver(idle));
+      var _ = spread != null ? spread.leave() : runners.detached().thenRun(() -> handOver(idle));
     }
     return within(timeout, idle)
         .thenCompose(finished -> awaitShutdown(limit, shutDown(idle)).thenApply(left -> finished));
@@ -278,7 +277,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
     if (idle.isDone() || leaving.get() != null) {
       return;
     }
-    var unused =
+    var _ =
         openBucket()
             .thenCompose(Successors::respectDrainLocks)
             .whenComplete((ready, error) -> {
@@ -295,7 +294,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
     var inTime = new CompletableFuture<Boolean>();
     Duration delay = Durations.min(timeout, MAX_DELAY);
     var end = scheduler.schedule(delay, () -> inTime.complete(false));
-    var unused =
+    var _ =
         step.whenComplete((done, failure) -> {
           end.cancel();
           if (failure == null) {
@@ -319,7 +318,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
     }
     runners.interrupt();
     var spreading = spread;
-    var unused =
+    var _ =
         within(options.closeTimeout().dividedBy(2), spreading == null ? idle : spreading.leave())
             .thenCompose(ended -> spreading == null ? resign() : spreading.closeAsync())
             .thenCompose(resigned ->

@@ -224,7 +224,7 @@ final class FleetSimulation {
   }
 
   private void ask(CompletableFuture<Void> asked) {
-    var unused = asked.whenComplete((done, error) -> world.trace().add("SOMEBODY", () -> "asked"));
+    var _ = asked.whenComplete((done, error) -> world.trace().add("SOMEBODY", () -> "asked"));
   }
 
   private Duration anyError() {

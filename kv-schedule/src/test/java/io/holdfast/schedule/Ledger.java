@@ -60,7 +60,7 @@ final class Ledger {
   }
 
   private Page page(String job) {
-    return pages.computeIfAbsent(job, unused -> new Page());
+    return pages.computeIfAbsent(job, _ -> new Page());
   }
 
   private void read(StoreView after) {

@@ -55,7 +55,7 @@ class EmbeddedStoreTest {
     time.advance(Duration.ofSeconds(1));
     var sessions = created.join();
     var forAnHour = WriteOptions.DEFAULT.ttl(Duration.ofHours(1));
-    var unused = sessions.putAsync("alice", Bytes.utf8("signed in"), forAnHour);
+    var _ = sessions.putAsync("alice", Bytes.utf8("signed in"), forAnHour);
 
     time.advance(Duration.ofMinutes(59));
     var before = sessions.getAsync("alice").toCompletableFuture();

@@ -178,7 +178,7 @@ class SamplesTest {
         new Ledger() {
           private final CyclicBarrier bothHaveLooked = new CyclicBarrier(2);
 
-          /** Gives the other instance every chance to look before this one pays. */
+          // Gives the other instance every chance to look before this one pays.
           @Override
           boolean isPaid(String invoice) {
             boolean paid = super.isPaid(invoice);

@@ -152,7 +152,7 @@ class ShutdownTest {
         var locks = context.getBean(Locks.class);
         var started = new CompletableFuture<>();
         assertTrue(locks.mutex("of-handle").tryAcquire().isPresent());
-        var unused =
+        var _ =
             locks
                 .mutex("of-stage")
                 .whileHeldAsync(

@@ -74,13 +74,12 @@ final class FaultInjectingLog implements CommandLog {
     network.schedule(
         time,
         () -> {
-          var unused = log.submit(write);
+          var _ = log.submit(write);
         });
   }
 
   private Queue<Fault> next(String bucket) {
-    return faults.computeIfAbsent(
-        Names.checkBucket(bucket), unused -> new ConcurrentLinkedQueue<>());
+    return faults.computeIfAbsent(Names.checkBucket(bucket), _ -> new ConcurrentLinkedQueue<>());
   }
 
   /** Adds a request ID for deduplication, as Holdfast's clients do. */

@@ -40,10 +40,14 @@ final class HoldfastExtension
           "HoldfastCluster cannot be combined with the in-memory parameters: use the"
               + " cluster's store() and url()");
     }
-    return cluster
-        ? kept.getOrComputeIfAbsent(type, unused -> HoldfastCluster.start())
-        : kept.getOrComputeIfAbsent(TestStore.class, unused -> new TestStore(), TestStore.class)
-            .part(type);
+    // The methods that compute an absent value differ between JUnit 5 and 6.
+    Class<?> key = cluster ? HoldfastCluster.class : TestStore.class;
+    Object value = kept.get(key);
+    if (value == null) {
+      value = cluster ? HoldfastCluster.start() : new TestStore();
+      kept.put(key, value);
+    }
+    return value instanceof TestStore store ? store.part(type) : value;
   }
 
   @Override

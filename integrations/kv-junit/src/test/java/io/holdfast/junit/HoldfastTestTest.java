@@ -182,7 +182,7 @@ class HoldfastTestTest {
       var started = new CountDownLatch(tasks);
       try (var locks = Locks.on(store)) {
         for (int i = 0; i < tasks; i++) {
-          var unused =
+          var _ =
               locks
                   .mutex("a" + i)
                   .whileHeldAsync(

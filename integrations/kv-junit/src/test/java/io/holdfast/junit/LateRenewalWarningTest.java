@@ -25,7 +25,7 @@ class LateRenewalWarningTest {
   void shouldLogOneWarningWhenManyLeasesAreLateAtOnce() {
     var leases = Leases.on(client.store(), LocksOptions.on(client.scheduler()).meters(meters));
     for (int i = 0; i < 100; i++) {
-      var unused = leases.grantAsync(ofSeconds(10)).thenAccept(Lease::keepAlive);
+      var _ = leases.grantAsync(ofSeconds(10)).thenAccept(Lease::keepAlive);
     }
     time.advance(ofSeconds(1));
 

@@ -127,7 +127,7 @@ abstract class LocksContract {
                   return locks.statusAsync(name).thenCompose(seen -> leave(held, seen, inside));
                 });
         all.add(visit);
-        var unused =
+        var _ =
             visit.exceptionally(error -> {
               firstFailure.completeExceptionally(error);
               return null;
@@ -254,7 +254,7 @@ abstract class LocksContract {
   @Test
   void shouldReportTheHolderAndTheWaiters() throws Exception {
     var held = alice.mutex(name).withValue(Bytes.utf8("old")).acquire(LONG);
-    var unused = queue(bob, 1);
+    var _ = queue(bob, 1);
     held.updateValue(Bytes.utf8("new"));
 
     var status = carol.status(name);
@@ -271,7 +271,7 @@ abstract class LocksContract {
     bob.mutex(name + "2").acquire(LONG);
     var worker = Executors.newSingleThreadExecutor();
     try {
-      var unused =
+      var _ =
           worker.submit(() -> {
             alice.mutex(name).acquire(LONG);
             return alice.mutex(name + "2").acquire(LONG);

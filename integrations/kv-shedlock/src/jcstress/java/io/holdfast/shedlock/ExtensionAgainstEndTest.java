@@ -17,6 +17,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 @Outcome(id = "false, true", expect = Expect.ACCEPTABLE, desc = "ended first")
 @Outcome(expect = Expect.FORBIDDEN, desc = "extended and ended, or neither")
 @State
+@SuppressWarnings("this-escape") // jcstress may subclass a test, but overrides nothing.
 public class ExtensionAgainstEndTest implements Clock, Scheduler {
   private volatile long nanos;
   private boolean ended;

@@ -91,7 +91,7 @@ final class TaskHold {
     limit.cancel();
     minimumEndNanos = nanos();
     if (mayHaveKey) {
-      var unused = shortenKey(backoff());
+      var _ = shortenKey(backoff());
     }
     held.close();
   }
@@ -182,7 +182,7 @@ final class TaskHold {
   }
 
   private void retry(Backoff backoff) {
-    var unused = shortenKey(backoff);
+    var _ = shortenKey(backoff);
   }
 
   private Backoff backoff() {
@@ -203,7 +203,7 @@ final class TaskHold {
               + " lock, so another task may start",
           held.name(),
           held.token());
-      var unused = held.releaseAsync();
+      var _ = held.releaseAsync();
     }
   }
 }

@@ -18,6 +18,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "each process is signalled once")
 @Outcome(expect = Expect.FORBIDDEN, desc = "a signal is repeated or lost")
 @State
+@SuppressWarnings("this-escape") // jcstress may subclass a test, but overrides nothing.
 public class ConcurrentStopTest implements StopSignals.Processes<String> {
   private final AtomicInteger sent = new AtomicInteger();
   private final StopSignals<String> signals =

@@ -53,7 +53,7 @@ public final class RecoverCommand extends RebuildCommand {
           - Its last writes may include some that were never acknowledged.
           - All locks will be released.
           - The old cluster's other nodes will be refused. They must stay stopped.
-        Turn this directory into a new cluster? [y/N]\s\
+        Turn this directory into a new cluster? [y/N] \
         """
             .formatted(data, report.buckets(), report.entries(), report.lastWrite()));
     err.flush();

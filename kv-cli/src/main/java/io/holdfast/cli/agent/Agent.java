@@ -266,7 +266,7 @@ final class Agent implements StreamService, AutoCloseable {
   }
 
   private void respond(Exchange exchange, CompletableFuture<? extends Map<String, ?>> fields) {
-    var unused =
+    var _ =
         fields
             .handle((found, error) ->
                 error == null ? Responses.json(200, found) : Responses.error(error))
@@ -300,7 +300,7 @@ final class Agent implements StreamService, AutoCloseable {
     // Only a hold with a longer TTL than the agent's can remain after this.
     var timer =
         loop.after(clients.defaults.leaseTtl().plusSeconds(1), () -> drained.complete(null));
-    var unused = drained.thenRun(timer::cancel);
+    var _ = drained.thenRun(timer::cancel);
     checkDrained();
   }
 

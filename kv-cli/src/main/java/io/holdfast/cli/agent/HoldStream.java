@@ -55,7 +55,7 @@ final class HoldStream {
   void start() {
     exchange.requireOpenInput();
     exchange.onClose(this::release);
-    var unused =
+    var _ =
         call.whenCompleteAsync(
             (result, error) -> completed(error == null ? result.orElse(null) : null, error),
             exchange.executor());
@@ -169,7 +169,7 @@ final class HoldStream {
     state = State.ENDED;
     call.cancel(false);
     if (hold != null) {
-      var unused = hold.releaseAsync();
+      var _ = hold.releaseAsync();
     }
   }
 }

@@ -65,7 +65,7 @@ final class LongPoll {
     }
     reading = true;
     timer.cancel();
-    var unused = topic.read.get().whenCompleteAsync(this::compare, loop);
+    var _ = topic.read.get().whenCompleteAsync(this::compare, loop);
   }
 
   private void compare(Map<String, Object> state, @Nullable Throwable error) {

@@ -66,7 +66,7 @@ final class TimedHold {
 
   private Clients.Attempt start(Duration wait) {
     Clients.Attempt started = clients.acquire(request, wait);
-    var unused =
+    var _ =
         started
             .result()
             .whenCompleteAsync(
@@ -96,7 +96,7 @@ final class TimedHold {
               () -> {
                 if (exchange.equals(waiter)) {
                   answer(Responses.busy(request.name()));
-                  var unused = end(null);
+                  var _ = end(null);
                 }
               });
     }
@@ -112,7 +112,7 @@ final class TimedHold {
     }
     exchange.onClose(() -> {
       if (exchange.equals(waiter)) {
-        var unused = end(null);
+        var _ = end(null);
       }
     });
   }
@@ -129,7 +129,7 @@ final class TimedHold {
   private void completed(@Nullable Claim granted, @Nullable Throwable error) {
     claim = granted;
     if (ended) {
-      var unused = release();
+      var _ = release();
     } else if (granted == null && error == null && retryWait != null && !retryWait.isZero()) {
       // The first request's wait has ended, but the retry's timer has yet to.
       attempt.done().run();
@@ -144,7 +144,7 @@ final class TimedHold {
       grantNanos = loop.nanos();
       granted.onLost(reason ->
           loop.execute(() -> {
-            var unused = end(reason);
+            var _ = end(reason);
           }));
       answer(extend(granted, waiterArrivalNanos));
     }
@@ -156,7 +156,7 @@ final class TimedHold {
     long arrivalNanos = loop.nanos();
     var certain =
         held.whenCertain().completeOnTimeout(null, MAX_DOUBT.toMillis(), TimeUnit.MILLISECONDS);
-    var unused =
+    var _ =
         certain.thenRunAsync(
             () ->
                 exchange.respond(
@@ -208,7 +208,7 @@ final class TimedHold {
     long now = loop.nanos();
     // A renewal may have overtaken this timer.
     if (now - expiryNanos >= 0) {
-      var unused =
+      var _ =
           end(
               now - grantNanos >= atMost.toNanos()
                   ? "it reached its maximum hold time of " + DurationText.of(atMost)

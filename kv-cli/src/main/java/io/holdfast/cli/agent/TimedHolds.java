@@ -91,7 +91,7 @@ final class TimedHolds {
     if (hold == null || !hold.isGranted()) {
       if (hold != null) {
         // This may be a retry that waits behind the grant of an earlier agent.
-        var unused = hold.end(UNKNOWN);
+        var _ = hold.end(UNKNOWN);
         hold.answer(gone(id));
       }
       releaseEnded(exchange, id, receipt);
@@ -99,7 +99,7 @@ final class TimedHolds {
     }
     var confirmed = hold.end(RELEASED);
     var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(released(true, UNCONFIRMED)));
-    var unused =
+    var _ =
         confirmed.whenCompleteAsync(
             (outcome, retriedUntilTheLeaseEnds) -> {
               timer.cancel();
@@ -121,7 +121,7 @@ final class TimedHolds {
       exchange.respond(released(false, UNKNOWN));
       return;
     }
-    var unused =
+    var _ =
         clients
             .release(receipt)
             .whenCompleteAsync(
@@ -137,7 +137,7 @@ final class TimedHolds {
   /** A caller that releases has no deadline left to protect. After a failure, the grant expires. */
   private void free(@Nullable Receipt grant) {
     if (grant != null) {
-      var unused = clients.release(grant);
+      var _ = clients.release(grant);
     }
   }
 
@@ -186,7 +186,7 @@ final class TimedHolds {
     for (TimedHold hold : List.copyOf(holds.values())) {
       if (!hold.isGranted()) {
         hold.answer(Responses.error(503, Agent.STOPPING));
-        var unused = hold.end(null);
+        var _ = hold.end(null);
       }
     }
   }

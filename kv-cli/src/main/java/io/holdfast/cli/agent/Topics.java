@@ -86,7 +86,7 @@ final class Topics {
       ConfigView view, KeyValueStore store, String bucket) {
     var missing = new CompletableFuture<ConfigView.State>();
     if (view.state() == ConfigView.State.LOADING) {
-      var unused =
+      var _ =
           store
               .bucketAsync(bucket)
               .whenComplete((found, error) -> {

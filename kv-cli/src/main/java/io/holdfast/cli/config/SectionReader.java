@@ -88,9 +88,7 @@ final class SectionReader {
     if (!(node instanceof Node.Items list)) {
       return List.of(text(node, key));
     }
-    var all = new ArrayList<String>();
-    list.items().forEach(item -> all.add(text(item, key)));
-    return all;
+    return list.items().stream().map(item -> text(item, key)).toList();
   }
 
   @Nullable Path path(String key) {

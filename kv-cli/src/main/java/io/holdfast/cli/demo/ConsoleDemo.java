@@ -143,7 +143,7 @@ final class ConsoleDemo {
   }
 
   private void repeat(Step step) {
-    var unused =
+    var _ =
         threads.submit(() -> {
           while (!threads.isShutdown()) {
             try {

@@ -24,7 +24,7 @@ final class Progress {
   /** Waits for the URL of a starting server, and kills one that is stuck. */
   static String awaitUrl(Process server, BufferedReader output, Path log) throws IOException {
     var stuck = new CompletableFuture<Void>();
-    var unused =
+    var _ =
         stuck
             .completeOnTimeout(null, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .thenRun(server.toHandle()::destroyForcibly);

@@ -32,7 +32,7 @@ final class ObserveCommand extends InspectCommand {
   @Override
   protected int with(Locks locks) throws InterruptedException {
     Limits.check("--count", count, 1);
-    var unused = locks.holder(name); // An observation would retry a denied read forever.
+    var _ = locks.holder(name); // An observation would retry a denied read forever.
     var done = new CountDownLatch(1);
     var observation = locks.observe(name, new Printing(done));
     done.await();

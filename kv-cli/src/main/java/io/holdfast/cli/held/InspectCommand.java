@@ -74,7 +74,7 @@ public abstract class InspectCommand implements Callable<Integer> {
   protected final List<Entry> entries(List<String> filters) throws InterruptedException {
     try {
       return bucket().entries(filters.toArray(String[]::new)).items();
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       return List.of();
     }
   }

@@ -49,7 +49,7 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverag
           found.add(store.bucket(name).status().config());
         } catch (UnauthorisedException unreadable) {
           denied++;
-        } catch (NotFoundException unused) {
+        } catch (NotFoundException _) {
           // The name was only a guess.
         }
       }

@@ -53,7 +53,7 @@ final class ListingGuard {
         } catch (TimeoutException pending) {
           if (mayBeFull()) {
             // The client's threads catch their errors, so provoke one here.
-            var unused = new byte[PROBE_BYTES];
+            var _ = new byte[PROBE_BYTES];
           }
         } catch (ExecutionException failed) {
           break;

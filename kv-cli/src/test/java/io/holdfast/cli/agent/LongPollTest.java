@@ -27,7 +27,7 @@ class LongPollTest {
     assertEquals(
         version, agent.call(request + "?wait=100ms&version=" + version).ok().get("version"));
     assertFalse(poll.isDone());
-    var unused = change.call();
+    var _ = change.call();
     return poll.get().ok();
   }
 

@@ -169,7 +169,7 @@ class TimedHoldsTest {
     assertEquals(409, post("acquire/locks/a?id=x&wait=0").status());
     var first = agent.start("POST /v1/acquire/locks/a?id=x");
     awaitWaiters(1);
-    var unused = locks.mutex("a").acquireAsync(LONG);
+    var _ = locks.mutex("a").acquireAsync(LONG);
     awaitWaiters(2);
 
     var retry = agent.start("POST /v1/acquire/locks/a?id=x");

@@ -63,12 +63,15 @@ class ChildProcessTest {
   void shouldKillAProcessThatTheCleanupStartsAsItExits(
       RepetitionInfo repetition, @TempDir Path folder) throws Exception {
     Path pid = folder.resolve("pid");
-    String job =
-        "trap 'sleep 0.0%d; sleep 50 & echo $! >\"$0\"; exit' TERM; : >\"$0\"; sleep 50 & wait";
+
     var child =
         ChildProcess.start(
             List.of(
-                "sh", "-c", job.formatted(30 + repetition.getCurrentRepetition()), pid.toString()),
+                "sh",
+                "-c",
+                "trap 'sleep 0.0%d; sleep 50 & echo $! >\"$0\"; exit' TERM; : >\"$0\"; sleep 50 & wait"
+                    .formatted(30 + repetition.getCurrentRepetition()),
+                pid.toString()),
             "HOLDFAST_LOCK",
             "test",
             new FencingToken(ProcessHandle.current().pid(), 2),

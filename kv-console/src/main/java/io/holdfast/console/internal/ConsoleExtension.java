@@ -197,20 +197,17 @@ public final class ConsoleExtension implements HttpExtension {
   private static CompletionStage<Answer> explain(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     String message = String.valueOf(cause.getMessage());
-    if (cause instanceof UnauthorisedException) {
-      return reply(403, message);
-    } else if (cause instanceof NotFoundException) {
-      return reply(404, message);
-    } else if (cause instanceof InvalidArgumentException) {
-      return reply(400, message);
-    } else if (cause instanceof TimeoutException) {
-      return reply(503, "cannot read current data: this node has no leader; check the cluster");
-    } else if (cause instanceof RejectedExecutionException) {
-      return reply(503, "the console has too many requests; close other tabs or retry later");
-    }
-    return cause instanceof HoldfastException
-        ? reply(503, "cannot read current data: " + message)
-        : CompletableFuture.failedStage(cause);
+    return switch (cause) {
+      case UnauthorisedException _ -> reply(403, message);
+      case NotFoundException _ -> reply(404, message);
+      case InvalidArgumentException _ -> reply(400, message);
+      case TimeoutException _ ->
+          reply(503, "cannot read current data: this node has no leader; check the cluster");
+      case RejectedExecutionException _ ->
+          reply(503, "the console has too many requests; close other tabs or retry later");
+      case HoldfastException _ -> reply(503, "cannot read current data: " + message);
+      default -> CompletableFuture.failedStage(cause);
+    };
   }
 
   private static CompletionStage<Answer> reply(int status, String text) {

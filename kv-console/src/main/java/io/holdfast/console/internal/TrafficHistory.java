@@ -28,7 +28,7 @@ final class TrafficHistory {
 
   TrafficHistory(MeterRegistry registry) {
     this.registry = registry;
-    var unused = timer.scheduleWithFixedDelay(this::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   List<Sample> samples() {

@@ -215,7 +215,7 @@ class ConsoleTest {
 
     try (var locks = Locks.on(node.store())) {
       for (int i = 0; i <= 10_000; i++) {
-        var unused = locks.mutex("a").acquireAsync(TIMEOUT.multipliedBy(2));
+        var _ = locks.mutex("a").acquireAsync(TIMEOUT.multipliedBy(2));
       }
       Eventually.until(
           TIMEOUT, "all waiters", () -> metrics().contains("holdfast_store_locks_waiting 10000.0"));

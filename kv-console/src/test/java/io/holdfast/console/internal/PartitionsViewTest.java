@@ -22,7 +22,7 @@ class PartitionsViewTest {
   void shouldCountPartitionsAndListAFailingOneFirst() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).http(0).start();
         var partitions = Partitions.on(node.store(), options -> options.owner("web-1"))) {
-      var unused =
+      var _ =
           partitions
               .of("tenants", List.of("a", "b", "z"))
               .run((tenant, hold) -> {

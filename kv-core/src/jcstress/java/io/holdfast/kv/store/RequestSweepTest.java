@@ -26,6 +26,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
     desc = "one timer is set, and the request is ended by it")
 @Outcome(expect = FORBIDDEN, desc = "the request has no timer, or two")
 @State
+@SuppressWarnings("this-escape") // jcstress may subclass a test, but overrides nothing.
 public class RequestSweepTest implements Scheduler, Clock {
   private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
   private final Requests requests = new Requests(this, this, Duration.ofSeconds(1));

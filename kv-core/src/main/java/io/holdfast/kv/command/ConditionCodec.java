@@ -7,37 +7,39 @@ final class ConditionCodec {
   private ConditionCodec() {}
 
   static void write(BinaryWriter out, Condition condition) {
-    if (condition instanceof Condition.KeyAt at) {
-      named(out, 1, at.key());
-      out.varint(at.revision());
-    } else if (condition instanceof Condition.KeyAbsent absent) {
-      named(out, 2, absent.key());
-    } else if (condition instanceof Condition.KeyUntraced untraced) {
-      named(out, 3, untraced.key());
-    } else if (condition instanceof Condition.LeaseAlive alive) {
-      out.u8(4);
-      LeaseRefCodec.write(out, alive.lease());
-    } else if (condition instanceof Condition.OldestUnder oldest) {
-      named(out, 5, oldest.prefix());
-      out.varint(oldest.revision());
-    } else if (condition instanceof Condition.NewestUnder newest) {
-      named(out, 6, newest.prefix());
-      out.varint(newest.revision());
-    } else if (condition instanceof Condition.NewestMatching matching) {
-      named(out, 7, matching.filter());
-      out.varint(matching.revision());
-    } else if (condition instanceof Condition.BucketAt at) {
-      out.u8(8);
-      out.varint(at.revision());
-    } else if (condition instanceof Condition.LastMessageId last) {
-      named(out, 9, last.id());
-    } else if (condition instanceof Condition.KeyLive live) {
-      named(out, 10, live.key());
-    } else if (condition instanceof Condition.FewerUnder fewer) {
-      named(out, 11, fewer.prefix());
-      out.varint(fewer.count());
-    } else {
-      throw new IllegalArgumentException("cannot encode unknown condition: " + condition);
+    switch (condition) {
+      case Condition.KeyAt at -> {
+        named(out, 1, at.key());
+        out.varint(at.revision());
+      }
+      case Condition.KeyAbsent absent -> named(out, 2, absent.key());
+      case Condition.KeyUntraced untraced -> named(out, 3, untraced.key());
+      case Condition.LeaseAlive alive -> {
+        out.u8(4);
+        LeaseRefCodec.write(out, alive.lease());
+      }
+      case Condition.OldestUnder oldest -> {
+        named(out, 5, oldest.prefix());
+        out.varint(oldest.revision());
+      }
+      case Condition.NewestUnder newest -> {
+        named(out, 6, newest.prefix());
+        out.varint(newest.revision());
+      }
+      case Condition.NewestMatching matching -> {
+        named(out, 7, matching.filter());
+        out.varint(matching.revision());
+      }
+      case Condition.BucketAt at -> {
+        out.u8(8);
+        out.varint(at.revision());
+      }
+      case Condition.LastMessageId last -> named(out, 9, last.id());
+      case Condition.KeyLive live -> named(out, 10, live.key());
+      case Condition.FewerUnder fewer -> {
+        named(out, 11, fewer.prefix());
+        out.varint(fewer.count());
+      }
     }
   }
 

@@ -6,18 +6,18 @@ public final class MessageIdCodec {
 
   /** Writes {@code id}. */
   public static void write(BinaryWriter out, MessageId id) {
-    if (id instanceof MessageId.None) {
-      out.u8(0);
-    } else if (id instanceof MessageId.Foreign foreign) {
-      out.u8(1);
-      out.string(foreign.id());
-    } else if (id instanceof MessageId.Request request) {
-      out.u8(2);
-      out.string(request.client());
-      out.varint(request.sequence());
-      out.varint(request.settledBelow());
-    } else {
-      throw new IllegalArgumentException("cannot encode unknown message id: " + id);
+    switch (id) {
+      case MessageId.None _ -> out.u8(0);
+      case MessageId.Foreign foreign -> {
+        out.u8(1);
+        out.string(foreign.id());
+      }
+      case MessageId.Request request -> {
+        out.u8(2);
+        out.string(request.client());
+        out.varint(request.sequence());
+        out.varint(request.settledBelow());
+      }
     }
   }
 

@@ -14,27 +14,26 @@ final class OperationCodec {
   private OperationCodec() {}
 
   static void write(BinaryWriter out, Operation operation) {
-    if (operation instanceof Operation.Put put) {
-      out.u8(1);
-      out.string(put.key());
-      out.bytes(put.value());
-      out.bytes(put.headers().block());
-      out.fixed64(put.ttl().nanos());
-      LeaseRefCodec.writeOwner(out, put.owner());
-      ROLLUP.write(out, put.rollup());
-    } else if (operation instanceof Operation.Delete) {
-      marker(out, 2, operation);
-    } else if (operation instanceof Operation.Purge) {
-      marker(out, 3, operation);
-    } else if (operation instanceof Operation.HandOver handOver) {
-      out.u8(4);
-      out.string(handOver.key());
-      out.string(handOver.queue());
-      out.bytes(handOver.headers().block());
-      out.fixed64(handOver.ttl().nanos());
-      out.fixed64(handOver.freedTtl().nanos());
-    } else {
-      throw new IllegalArgumentException("cannot encode unknown operation: " + operation);
+    switch (operation) {
+      case Operation.Put put -> {
+        out.u8(1);
+        out.string(put.key());
+        out.bytes(put.value());
+        out.bytes(put.headers().block());
+        out.fixed64(put.ttl().nanos());
+        LeaseRefCodec.writeOwner(out, put.owner());
+        ROLLUP.write(out, put.rollup());
+      }
+      case Operation.Delete _ -> marker(out, 2, operation);
+      case Operation.Purge _ -> marker(out, 3, operation);
+      case Operation.HandOver handOver -> {
+        out.u8(4);
+        out.string(handOver.key());
+        out.string(handOver.queue());
+        out.bytes(handOver.headers().block());
+        out.fixed64(handOver.ttl().nanos());
+        out.fixed64(handOver.freedTtl().nanos());
+      }
     }
   }
 

@@ -36,33 +36,40 @@ public final class OutcomeCodec {
 
   /** Writes {@code outcome}. */
   public static void write(BinaryWriter out, Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      out.u8(1);
-      out.varint(written.incarnation());
-      out.varint(written.firstRevision());
-      out.varint(written.operations());
-      out.bool(written.duplicate());
-    } else if (outcome instanceof Outcome.BucketReady ready) {
-      out.u8(2);
-      out.varint(ready.incarnation());
-      out.bool(ready.created());
-    } else if (outcome instanceof Outcome.Removed removed) {
-      out.u8(3);
-      out.varint(removed.count());
-    } else if (outcome instanceof Outcome.Advanced advanced) {
-      out.u8(4);
-      out.varint(advanced.expired());
-    } else if (outcome instanceof Outcome.Refused refused) {
-      out.u8(5);
-      writeRefusal(out, refused.refusal());
-    } else if (outcome instanceof Outcome.QuotaSet set) {
-      out.u8(6);
-      out.fixed64(set.bytes());
-    } else if (outcome instanceof Outcome.MembersSet set) {
-      out.u8(7);
-      out.varint(set.version());
-    } else {
-      throw new IllegalArgumentException("cannot encode unknown outcome: " + outcome);
+    switch (outcome) {
+      case Outcome.Written written -> {
+        out.u8(1);
+        out.varint(written.incarnation());
+        out.varint(written.firstRevision());
+        out.varint(written.operations());
+        out.bool(written.duplicate());
+      }
+      case Outcome.BucketReady ready -> {
+        out.u8(2);
+        out.varint(ready.incarnation());
+        out.bool(ready.created());
+      }
+      case Outcome.Removed removed -> {
+        out.u8(3);
+        out.varint(removed.count());
+      }
+      case Outcome.Advanced advanced -> {
+        out.u8(4);
+        out.varint(advanced.expired());
+      }
+      case Outcome.Refused refused -> {
+        out.u8(5);
+        writeRefusal(out, refused.refusal());
+      }
+      case Outcome.QuotaSet set -> {
+        out.u8(6);
+        out.fixed64(set.bytes());
+      }
+      case Outcome.MembersSet set -> {
+        out.u8(7);
+        out.varint(set.version());
+      }
+      default -> throw new IllegalArgumentException("cannot encode unknown outcome: " + outcome);
     }
   }
 

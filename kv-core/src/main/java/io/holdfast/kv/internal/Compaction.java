@@ -200,7 +200,7 @@ public final class Compaction {
 
   /** Runs the next step as a new task, so that completed stages do not deepen the stack. */
   private <T> void then(CompletionStage<T> stage, Consumer<T> step) {
-    var unused =
+    var _ =
         stage
             .thenAcceptAsync(
                 value -> {

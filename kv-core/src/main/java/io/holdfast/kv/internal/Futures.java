@@ -23,14 +23,14 @@ public final class Futures {
   /** Completes {@code target} as {@code source} completes. */
   public static <T extends @Nullable Object> void forward(
       CompletionStage<? extends T> source, CompletableFuture<T> target) {
-    var unused = source.whenComplete((value, failure) -> settle(target, value, failure));
+    var _ = source.whenComplete((value, failure) -> settle(target, value, failure));
   }
 
   /** Returns a copy of an application's stage whose failure later stages can print. */
   public static <T extends @Nullable Object> CompletionStage<T> printable(
       CompletionStage<T> stage) {
     var copy = new CompletableFuture<T>();
-    var unused =
+    var _ =
         stage.handle((value, failure) ->
             failure == null
                 ? copy.complete(value)
@@ -40,6 +40,6 @@ public final class Futures {
 
   /** Runs {@code action} when {@code stage} completes, normally or not. */
   public static void whenDone(CompletionStage<?> stage, Runnable action) {
-    var unused = stage.whenComplete((value, failure) -> action.run());
+    var _ = stage.whenComplete((value, failure) -> action.run());
   }
 }

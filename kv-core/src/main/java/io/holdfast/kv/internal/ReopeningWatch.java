@@ -125,7 +125,7 @@ public final class ReopeningWatch implements Supervisor.Client {
       if (opening.isDone() && !opening.isCompletedExceptionally()) {
         watchIn(opening.join());
       } else {
-        var unused =
+        var _ =
             opening.whenComplete((opened, error) ->
                 ifCurrent(error == null ? () -> watchIn(opened) : () -> fail(error)));
       }

@@ -100,7 +100,7 @@ public final class WriteTurns {
       CompletableFuture<?> running = call.start();
       if (call.edit && !running.isDone()) {
         Call<?> edit = call;
-        var unused = running.whenComplete((value, failure) -> ended(edit, failure));
+        var _ = running.whenComplete((value, failure) -> ended(edit, failure));
         break;
       }
       reports.add(call::report);
@@ -149,7 +149,7 @@ public final class WriteTurns {
     Call(Supplier<CompletionStage<T>> start, boolean edit, long sinceNanos) {
       this.edit = edit;
       this.sinceNanos = sinceNanos;
-      this.running = turn.thenCompose(unused -> start.get());
+      this.running = turn.thenCompose(_ -> start.get());
     }
 
     CompletableFuture<T> start() {
@@ -158,7 +158,7 @@ public final class WriteTurns {
     }
 
     void report() {
-      var unused =
+      var _ =
           running.whenComplete((value, failure) -> {
             if (failure == null) {
               result.complete(value);

@@ -46,7 +46,7 @@ public interface CommandLog extends AutoCloseable {
     }
     CompletableFuture<Outcome> answer = submit(command, bytes);
     if (answer.isCompletedExceptionally()) {
-      var unused =
+      var _ =
           answer.whenComplete(
               (none, failure) -> sender.failed(failure instanceof OverloadedException));
     }

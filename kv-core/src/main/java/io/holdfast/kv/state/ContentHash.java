@@ -33,30 +33,18 @@ final class ContentHash {
   }
 
   private void add(Condition condition) {
-    if (condition instanceof Condition.KeyAt at) {
-      add(1, at.key(), at.revision());
-    } else if (condition instanceof Condition.KeyAbsent absent) {
-      add(2, absent.key(), 0);
-    } else if (condition instanceof Condition.KeyUntraced untraced) {
-      add(3, untraced.key(), 0);
-    } else if (condition instanceof Condition.LeaseAlive alive) {
-      add(4, alive.lease().key(), alive.lease().revision());
-    } else if (condition instanceof Condition.OldestUnder oldest) {
-      add(5, oldest.prefix(), oldest.revision());
-    } else if (condition instanceof Condition.NewestUnder newest) {
-      add(6, newest.prefix(), newest.revision());
-    } else if (condition instanceof Condition.NewestMatching matching) {
-      add(7, matching.filter(), matching.revision());
-    } else if (condition instanceof Condition.BucketAt at) {
-      add(8, "", at.revision());
-    } else if (condition instanceof Condition.LastMessageId last) {
-      add(9, last.id(), 0);
-    } else if (condition instanceof Condition.KeyLive live) {
-      add(10, live.key(), 0);
-    } else if (condition instanceof Condition.FewerUnder fewer) {
-      add(15, fewer.prefix(), fewer.count());
-    } else {
-      throw new IllegalStateException("cannot hash unknown condition " + condition);
+    switch (condition) {
+      case Condition.KeyAt at -> add(1, at.key(), at.revision());
+      case Condition.KeyAbsent absent -> add(2, absent.key(), 0);
+      case Condition.KeyUntraced untraced -> add(3, untraced.key(), 0);
+      case Condition.LeaseAlive alive -> add(4, alive.lease().key(), alive.lease().revision());
+      case Condition.OldestUnder oldest -> add(5, oldest.prefix(), oldest.revision());
+      case Condition.NewestUnder newest -> add(6, newest.prefix(), newest.revision());
+      case Condition.NewestMatching matching -> add(7, matching.filter(), matching.revision());
+      case Condition.BucketAt at -> add(8, "", at.revision());
+      case Condition.LastMessageId last -> add(9, last.id(), 0);
+      case Condition.KeyLive live -> add(10, live.key(), 0);
+      case Condition.FewerUnder fewer -> add(15, fewer.prefix(), fewer.count());
     }
   }
 

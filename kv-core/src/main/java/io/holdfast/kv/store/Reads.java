@@ -288,7 +288,7 @@ final class Reads {
     } else {
       if (view.lastRevision() < read.revision()) {
         // A follower then learns of the commit at once, instead of with the next heartbeat.
-        var unused = log.readBarrier();
+        var _ = log.readBarrier();
       }
       poll(read);
     }

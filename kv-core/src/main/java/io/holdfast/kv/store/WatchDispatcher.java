@@ -149,14 +149,11 @@ final class WatchDispatcher implements Watch {
       return;
     }
     Cursor.Batch batch = cursor.read(ENTRIES_PER_TURN, Long.MAX_VALUE);
-    if (batch instanceof Cursor.Batch.Entries found) {
-      deliver(found, cursor.initialRevision());
-    } else if (batch instanceof Cursor.Batch.Compacted lost) {
-      resync(lost.oldestRevision());
-    } else if (batch instanceof Cursor.Batch.Stopped stopped) {
-      endNow(stopped.why());
-    } else {
-      endNow(OutcomeMapper.noBucket(bucket));
+    switch (batch) {
+      case Cursor.Batch.Entries found -> deliver(found, cursor.initialRevision());
+      case Cursor.Batch.Compacted lost -> resync(lost.oldestRevision());
+      case Cursor.Batch.Stopped stopped -> endNow(stopped.why());
+      default -> endNow(OutcomeMapper.noBucket(bucket));
     }
   }
 

@@ -49,7 +49,7 @@ class WriteTurnsTest {
 
   @Test
   void shouldHoldBackAllWritesButThoseOfLocks() {
-    var unused = turns.edit(() -> edit);
+    var _ = turns.edit(() -> edit);
     write("a");
     write(
         WriteOptions.DEFAULT
@@ -90,7 +90,7 @@ class WriteTurnsTest {
 
   @Test
   void shouldFailOnlyOverdueWritesInAnOutage() {
-    var unused = turns.edit(() -> edit);
+    var _ = turns.edit(() -> edit);
     CompletionStage<String> overdue = write("a");
     nanos += TIMEOUT.toNanos();
     write("b");
@@ -103,7 +103,7 @@ class WriteTurnsTest {
 
   @Test
   void shouldDrainALongQueueAndRefuseALongerOne() throws InterruptedException {
-    var unused = turns.edit(() -> edit);
+    var _ = turns.edit(() -> edit);
     var queued =
         Stream.generate(() -> turns.edit(() -> completedFuture("done"))).limit(10_000).toList();
     assertThrows(OverloadedException.class, () -> Waiting.on(write("a")));

@@ -57,7 +57,7 @@ class DirectLogTest {
 
     log.atOneRevision(
             () -> {
-              var unused = log.submit(command("later")).thenAccept(outcome -> order.add("applied"));
+              var _ = log.submit(command("later")).thenAccept(outcome -> order.add("applied"));
               order.add("looked");
               return 0;
             })

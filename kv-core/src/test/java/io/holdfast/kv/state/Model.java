@@ -76,43 +76,48 @@ final class Model {
       return refused(Code.BUCKET_NOT_FOUND, name, -1, 0, 0);
     }
     Outcome outcome;
-    if (command instanceof Command.Write write) {
-      outcome = write(bucket, write, now);
-    } else if (command instanceof Command.Copy copy) {
-      outcome = copy(bucket, copy, now);
-    } else if (command instanceof Command.UpdateBucket update) {
-      outcome = update(bucket, update.config());
-    } else if (command instanceof Command.DeleteBucket) {
-      buckets.remove(name);
-      ids.forgetBucket(bucket.id);
-      quota.memory.forgetBucket(bucket.id);
-      outcome = new Outcome.Removed(1);
-    } else if (command instanceof Command.RemoveRevision remove) {
-      outcome = removeRevision(bucket, remove.revision());
-    } else if (command instanceof Command.Compact compact) {
-      outcome = compact(bucket, compact);
-    } else {
-      outcome = purge(bucket, (Command.PurgeEntries) command);
+    switch (command) {
+      case Command.Write write -> outcome = write(bucket, write, now);
+      case Command.Copy copy -> outcome = copy(bucket, copy, now);
+      case Command.UpdateBucket update -> outcome = update(bucket, update.config());
+      case Command.DeleteBucket _ -> {
+        buckets.remove(name);
+        ids.forgetBucket(bucket.id);
+        quota.memory.forgetBucket(bucket.id);
+        outcome = new Outcome.Removed(1);
+      }
+      case Command.RemoveRevision remove -> outcome = removeRevision(bucket, remove.revision());
+      case Command.Compact compact -> outcome = compact(bucket, compact);
+      default -> outcome = purge(bucket, (Command.PurgeEntries) command);
     }
     bucket.settle(now);
     return outcome;
   }
 
   private static String bucketOf(Command command) {
-    if (command instanceof Command.Write write) {
-      return write.bucket();
-    } else if (command instanceof Command.Copy copy) {
-      return copy.bucket();
-    } else if (command instanceof Command.UpdateBucket update) {
-      return update.config().name();
-    } else if (command instanceof Command.DeleteBucket delete) {
-      return delete.bucket();
-    } else if (command instanceof Command.RemoveRevision remove) {
-      return remove.bucket();
-    } else if (command instanceof Command.Compact compact) {
-      return compact.purge().bucket();
+    switch (command) {
+      case Command.Write write -> {
+        return write.bucket();
+      }
+      case Command.Copy copy -> {
+        return copy.bucket();
+      }
+      case Command.UpdateBucket update -> {
+        return update.config().name();
+      }
+      case Command.DeleteBucket delete -> {
+        return delete.bucket();
+      }
+      case Command.RemoveRevision remove -> {
+        return remove.bucket();
+      }
+      case Command.Compact compact -> {
+        return compact.purge().bucket();
+      }
+      default -> {
+        return ((Command.PurgeEntries) command).bucket();
+      }
     }
-    return ((Command.PurgeEntries) command).bucket();
   }
 
   long nextDeadline() {

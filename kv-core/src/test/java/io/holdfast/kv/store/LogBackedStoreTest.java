@@ -60,7 +60,7 @@ class LogBackedStoreTest {
     log.hold();
     store.deleteBucketAsync("b");
     store.createBucketAsync(BucketConfig.of("b"));
-    var unused = put("a", "new");
+    var _ = put("a", "new");
     var purge = ((Compaction.Store) bucket).purgeBelow("a", 2, incarnation);
 
     log.release();

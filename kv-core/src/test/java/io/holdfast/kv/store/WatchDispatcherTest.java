@@ -78,7 +78,7 @@ class WatchDispatcherTest {
           public void onEntry(Entry entry) {
             listener.onEntry(entry);
             if (entry.revision() == 1) {
-              var unused = bucket.putAsync("k500", Bytes.utf8("2"), WriteOptions.DEFAULT);
+              var _ = bucket.putAsync("k500", Bytes.utf8("2"), WriteOptions.DEFAULT);
             }
           }
 

@@ -80,7 +80,7 @@ public final class MutexElection implements Election {
     var campaign = events.campaigning(name());
     var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);
     var elected = new CompletableFuture<T>();
-    var unused =
+    var _ =
         granted.whenComplete((held, error) -> {
           try {
             campaign.ended(held, error);

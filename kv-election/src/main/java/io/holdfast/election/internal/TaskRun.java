@@ -90,7 +90,7 @@ final class TaskRun implements TermRuns.Run {
       // The task saw that it was not leading. After a wall-clock jump a renewal would revive the
       // term with no task running, so resign.
       logFailure(failure);
-      var unused = term.resignAsync();
+      var _ = term.resignAsync();
       return;
     }
     var next = failure == null ? policy.whenReturned() : policy.whenFailed();
@@ -101,7 +101,7 @@ final class TaskRun implements TermRuns.Run {
     if (next == RunPolicy.Then.RUN_AGAIN) {
       scheduler.schedule(backoff.end(), this::begin);
     } else {
-      var unused = next == RunPolicy.Then.CLOSE ? loop.close() : loop.resign();
+      var _ = next == RunPolicy.Then.CLOSE ? loop.close() : loop.resign();
     }
   }
 

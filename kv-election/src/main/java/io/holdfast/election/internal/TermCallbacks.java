@@ -48,11 +48,12 @@ final class TermCallbacks implements TermHandler {
           term.election(),
           failure);
       // This is still the loop's term: the next one waits for onRevoked, which is queued behind.
-      var unused = loop.resign();
+      var _ = loop.resign();
     }
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
     Runnable call = () -> listener.onRevoked(term, reason);
     mailbox.execute(() -> {

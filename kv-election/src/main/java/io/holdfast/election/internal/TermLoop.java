@@ -145,9 +145,10 @@ public final class TermLoop implements Supervisor.Client {
     backoff.begin();
     var begun = election.elect(value, MutexLeadership::new, supervisor::failed);
     campaign = begun;
-    var unused = begun.whenComplete((leadership, error) -> mailbox.run(() -> campaignEnded(begun)));
+    var _ = begun.whenComplete((leadership, error) -> mailbox.run(() -> campaignEnded(begun)));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void campaignEnded(CompletableFuture<MutexLeadership> ended) {
     if (ended != campaign) {
       return;
@@ -264,7 +265,7 @@ public final class TermLoop implements Supervisor.Client {
       if (released == null && (reason == null || stopped)) {
         // After a loss this completes immediately.
         released = leadership.resignAsync();
-        var unused = released.whenComplete((outcome, refused) -> mailbox.run(this::advance));
+        var _ = released.whenComplete((outcome, refused) -> mailbox.run(this::advance));
       }
       if (released != null && released.isDone()) {
         handover = null;

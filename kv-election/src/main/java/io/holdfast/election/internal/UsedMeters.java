@@ -82,7 +82,7 @@ public final class UsedMeters<U, M> {
   private synchronized void evict(String name) {
     if (unused.containsKey(name)) {
       unused.remove(name).cancel();
-      entries.remove(name).shared.leave(false);
+      Objects.requireNonNull(entries.remove(name)).shared.leave(false);
     }
   }
 

@@ -60,7 +60,7 @@ final class Candidate implements TermListener {
 
   /** Closes the candidacy and campaigns again at once, while the old one may still lead. */
   void standAnew() {
-    var unused = candidacy.closeAsync();
+    var _ = candidacy.closeAsync();
     candidacy = stand();
   }
 

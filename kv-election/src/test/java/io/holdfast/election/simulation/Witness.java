@@ -100,6 +100,7 @@ final class Witness implements LogObserver {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void revoked(
       Candidate candidate, @Nullable Leadership before, Leadership term, Revocation reason) {
     world.trace().add(candidate.name(), () -> "ENDS epoch " + term.epoch() + ": " + reason);

@@ -89,7 +89,7 @@ final class BarrierPlay implements Play {
   private CompletableFuture<Integer> await(Fleet.Member member, Duration patience) {
     calls++;
     var call = member.locks().cyclicBarrier("b", parties).awaitAsync(patience);
-    var unused =
+    var _ =
         call.whenComplete((place, error) -> {
           if (error == null) {
             toldPassed++;

@@ -142,7 +142,7 @@ final class Contender implements Victim {
   }
 
   private void last() {
-    var unused =
+    var _ =
         locks
             .mutex(drawLock())
             .acquireAsync(Duration.ofHours(1))
@@ -157,7 +157,7 @@ final class Contender implements Victim {
   }
 
   private void afterwards(CompletableFuture<Optional<MutexHandle>> attempt, Duration shortest) {
-    var unused =
+    var _ =
         attempt.whenComplete((held, error) -> {
           if (held != null && held.isPresent()) {
             hold(held.get(), shortest, this::rest);
@@ -198,7 +198,7 @@ final class Contender implements Victim {
       return;
     }
     witnesses.givenBack(process.name(), held);
-    var unused =
+    var _ =
         held.releaseAsync()
             .whenComplete((outcome, error) -> {
               if (outcome == ReleaseOutcome.RESTING) {
@@ -210,7 +210,7 @@ final class Contender implements Victim {
 
   /** The process closes everything and starts again. */
   private void restart(Runnable afterwards) {
-    var unused = locks.closeAsync();
+    var _ = locks.closeAsync();
     locks = open();
     afterwards.run();
   }

@@ -74,7 +74,7 @@ class CoordinationSimulationTest {
         return false;
       }
 
-      /** Makes every revocation a no-op. */
+      // Makes every revocation a no-op.
       @Override
       Transaction defect(Transaction transaction) {
         return new Transaction(List.of(new Condition.KeyLive("missing")), transaction.operations());

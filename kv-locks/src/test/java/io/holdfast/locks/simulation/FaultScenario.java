@@ -145,7 +145,7 @@ final class FaultScenario {
       if (done()) {
         return;
       }
-      var unused =
+      var _ =
           locks
               .mutex(left.get(0))
               .acquireAsync(LONGEST_WAIT)
@@ -171,7 +171,7 @@ final class FaultScenario {
     private void giveBack(MutexHandle held) {
       witnesses.givenBack(process.name(), held);
       left.remove(0);
-      var unused = held.releaseAsync().whenComplete((outcome, error) -> next());
+      var _ = held.releaseAsync().whenComplete((outcome, error) -> next());
     }
   }
 }

@@ -117,7 +117,7 @@ final class Fleet {
     private void next() {
       if (!calm) {
         turns++;
-        var unused =
+        var _ =
             play.turn(this)
                 .whenComplete((value, error) -> soon(Duration.ofMillis(300), this::next));
       }

@@ -43,24 +43,21 @@ final class LatchPlay implements Play {
   @Override
   public CompletableFuture<?> turn(Fleet.Member member) {
     var parts = byParts(member, fleet.random.nextInt(3));
-    switch (fleet.random.nextInt(3)) {
+    return switch (fleet.random.nextInt(3)) {
       case 0 -> {
         begun++;
-        return member
+        yield member
             .locks()
             .latch(BY_CALLS, Latch.MAX_COUNT)
             .countDownAsync()
             .thenRun(() -> confirmed++);
       }
-      case 1 -> {
-        return parts.countDownAsync("part " + fleet.random.nextInt(PARTS));
-      }
-      default -> {
-        return parts
-            .awaitAsync(fleet.upTo(Duration.ofSeconds(4)).plusMillis(1))
-            .thenAccept(open -> check(parts, open));
-      }
-    }
+      case 1 -> parts.countDownAsync("part " + fleet.random.nextInt(PARTS));
+      default ->
+          parts
+              .awaitAsync(fleet.upTo(Duration.ofSeconds(4)).plusMillis(1))
+              .thenAccept(open -> check(parts, open));
+    };
   }
 
   private static Latch byParts(Fleet.Member member, int number) {

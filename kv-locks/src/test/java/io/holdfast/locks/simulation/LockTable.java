@@ -98,7 +98,7 @@ final class LockTable implements LogObserver {
 
   /** The tickets of a lock by revision, so in the order of their commits. */
   NavigableMap<Long, Ticket> tickets(String lock) {
-    return queues.computeIfAbsent(lock, unused -> new TreeMap<>());
+    return queues.computeIfAbsent(lock, _ -> new TreeMap<>());
   }
 
   /** Returns the locks that have waiters. */

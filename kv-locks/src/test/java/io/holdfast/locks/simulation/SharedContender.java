@@ -125,7 +125,7 @@ final class SharedContender implements Victim {
 
   private void hold(
       Discipline.Turn turn, CompletableFuture<Optional<Hold>> attempt, boolean isLast) {
-    var unused =
+    var _ =
         attempt.whenComplete((held, error) -> {
           if (held != null && held.isPresent()) {
             note(held.get());
@@ -136,8 +136,9 @@ final class SharedContender implements Victim {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void work(Discipline.Turn turn, Hold held, boolean isLast) {
-    var unused =
+    var _ =
         turn.work()
             .apply(held)
             .whenComplete((kept, error) -> {
@@ -159,11 +160,11 @@ final class SharedContender implements Victim {
     if (!finishing && held.held() && !left.isNegative() && !left.isZero()) {
       scheduler.schedule(left, () -> giveBack(held, isLast));
     } else if (!finishing && random.nextInt(20) == 0) {
-      var unused = locks.closeAsync();
+      var _ = locks.closeAsync();
       locks = open();
       rest();
     } else {
-      var unused =
+      var _ =
           held.releaseAsync()
               .whenComplete((outcome, error) -> {
                 if (isLast) {

@@ -126,7 +126,7 @@ final class SharedTable implements LogObserver {
       }
       return;
     }
-    var standing = standings.computeIfAbsent(key[0] + "." + key[1], unused -> new Standing(key[1]));
+    var standing = standings.computeIfAbsent(key[0] + "." + key[1], _ -> new Standing(key[1]));
     switch (key[2]) {
       case "size" -> {
         // The limit still applies after a temporary entry has expired.

@@ -160,11 +160,11 @@ class SuspendSimulationTest {
             .schedule(
                 Duration.ofMillis(200),
                 () -> {
-                  var unused = first.release.get();
+                  var _ = first.release.get();
                 });
       }
       waiter = acquire(open(backend, machine), kind);
-      var unused = waiter.thenAccept(grant -> heldOnDelivery.add(grant.held.getAsBoolean()));
+      var _ = waiter.thenAccept(grant -> heldOnDelivery.add(grant.held.getAsBoolean()));
     }
 
     private Locks open(Backend backend, SimulatedClient client) {
@@ -208,7 +208,7 @@ class SuspendSimulationTest {
   private static <H> CompletableFuture<Grant> map(
       CompletableFuture<H> call, Function<H, Grant> mapper) {
     CompletableFuture<Grant> grant = call.thenApply(mapper);
-    var unused = grant.whenComplete((result, error) -> call.cancel(false));
+    var _ = grant.whenComplete((result, error) -> call.cancel(false));
     return grant;
   }
 

@@ -20,7 +20,7 @@ final class TokensOnlyGrow implements LockChecker {
 
   @Override
   public void granted(LockTable.Grant grant, LockTable before) {
-    granted.computeIfAbsent(grant.lock(), unused -> new HashSet<>()).add(grant.token());
+    granted.computeIfAbsent(grant.lock(), _ -> new HashSet<>()).add(grant.token());
     FencingToken last = newest.put(grant.lock(), grant.token());
     if (last != null && !grant.token().isAfter(last)) {
       violations.add("G28", grant + " does not come after token " + last);
@@ -32,7 +32,7 @@ final class TokensOnlyGrow implements LockChecker {
     if (!granted.getOrDefault(handle.name(), Set.of()).contains(handle.token())) {
       violations.add("G28", "token " + handle.token() + " of " + handle.name() + " never granted");
     }
-    var known = handles.computeIfAbsent(handle.name(), unused -> new HashMap<>());
+    var known = handles.computeIfAbsent(handle.name(), _ -> new HashMap<>());
     if (known.put(handle.token(), handle) != null) {
       violations.add("G28", "token " + handle.token() + " of " + handle.name() + " given twice");
     }

@@ -50,7 +50,7 @@ final class Witnesses {
   }
 
   Resource resource(String lock) {
-    return resources.computeIfAbsent(lock, unused -> new Resource(world, random.split()));
+    return resources.computeIfAbsent(lock, _ -> new Resource(world, random.split()));
   }
 
   Map<String, Resource> resources() {

@@ -93,7 +93,7 @@ public final class Gate implements AutoCloseable {
             sharing.poll();
           }
         };
-    var unused = timer.scheduleWithFixedDelay(poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
     return sharing;
   }
 

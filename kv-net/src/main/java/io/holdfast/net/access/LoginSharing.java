@@ -58,7 +58,7 @@ final class LoginSharing implements ClusterLink {
     positions.keySet().retainAll(peers);
     for (String peer : peers) {
       if (asking.add(peer)) {
-        var unused =
+        var _ =
             link.send(peer, request(peer, current))
                 .thenAccept(response -> positions.put(peer, merge(response, current)))
                 .whenComplete((done, failure) -> asking.remove(peer));

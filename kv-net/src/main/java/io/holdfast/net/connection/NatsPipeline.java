@@ -125,8 +125,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private static PauseDetector detectPauses(EventLoop loop) {
     var detector = new PauseDetector(System::nanoTime);
     long interval = PauseDetector.INTERVAL.toMillis();
-    var unused =
-        loop.scheduleWithFixedDelay(detector::tick, interval, interval, TimeUnit.MILLISECONDS);
+    var _ = loop.scheduleWithFixedDelay(detector::tick, interval, interval, TimeUnit.MILLISECONDS);
     return detector;
   }
 
@@ -182,7 +181,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
       if (!gate.offerHandshake(client.from(), unlessGone)) {
         violations.reportBusy(connection.id(), pipeline.channel().remoteAddress(), "handshakes");
         // Past the TLS handler, which would wait for the step before it closes.
-        var unused = pipeline.firstContext().close();
+        var _ = pipeline.firstContext().close();
       }
     }
 

@@ -129,7 +129,7 @@ final class OutboundRoute {
 
   private void schedule(Runnable task, long millis) {
     try {
-      var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException stopped) {
       open = false;
     }
@@ -172,7 +172,7 @@ final class OutboundRoute {
     out.fixed64(++sequence);
     inFlight = true;
     sentNanos = System.nanoTime();
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(batch)
             .thenCompose(operations -> {
               operations.forEach(each -> each.content().accept(out));

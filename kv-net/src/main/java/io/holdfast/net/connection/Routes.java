@@ -85,7 +85,7 @@ public final class Routes {
                   }
                   loop.execute(task);
                 }));
-    var unused =
+    var _ =
         loop.scheduleWithFixedDelay(
             () -> {
               if (!stopped && upgraded.getAsBoolean()) {

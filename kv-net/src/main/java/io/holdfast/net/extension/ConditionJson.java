@@ -13,38 +13,36 @@ final class ConditionJson {
   private ConditionJson() {}
 
   static void write(JsonBody body, Condition condition) {
-    if (condition instanceof Condition.KeyAt at) {
-      body.text("type", "key_at").text("key", at.key()).number("revision", at.revision());
-    } else if (condition instanceof Condition.KeyAbsent absent) {
-      body.text("type", "key_absent").text("key", absent.key());
-    } else if (condition instanceof Condition.KeyUntraced untraced) {
-      body.text("type", "key_untraced").text("key", untraced.key());
-    } else if (condition instanceof Condition.LeaseAlive alive) {
-      body.text("type", "lease_alive").text("lease", alive.lease().toString());
-    } else if (condition instanceof Condition.OldestUnder oldest) {
-      body.text("type", "oldest_under")
-          .text("prefix", oldest.prefix())
-          .number("revision", oldest.revision());
-    } else if (condition instanceof Condition.NewestUnder newest) {
-      body.text("type", "newest_under")
-          .text("prefix", newest.prefix())
-          .number("revision", newest.revision());
-    } else if (condition instanceof Condition.FewerUnder fewer) {
-      body.text("type", "fewer_under")
-          .text("prefix", fewer.prefix())
-          .number("count", fewer.count());
-    } else if (condition instanceof Condition.NewestMatching newest) {
-      body.text("type", "newest_matching")
-          .text("filter", newest.filter())
-          .number("revision", newest.revision());
-    } else if (condition instanceof Condition.BucketAt at) {
-      body.text("type", "bucket_at").number("revision", at.revision());
-    } else if (condition instanceof Condition.KeyLive live) {
-      body.text("type", "key_live").text("key", live.key());
-    } else if (condition instanceof Condition.LastMessageId last) {
-      body.text("type", "last_message_id").text("id", last.id());
-    } else {
-      throw new IllegalArgumentException("cannot encode condition " + condition);
+    switch (condition) {
+      case Condition.KeyAt at ->
+          body.text("type", "key_at").text("key", at.key()).number("revision", at.revision());
+      case Condition.KeyAbsent absent -> body.text("type", "key_absent").text("key", absent.key());
+      case Condition.KeyUntraced untraced ->
+          body.text("type", "key_untraced").text("key", untraced.key());
+      case Condition.LeaseAlive alive ->
+          body.text("type", "lease_alive").text("lease", alive.lease().toString());
+      case Condition.OldestUnder oldest ->
+          body.text("type", "oldest_under")
+              .text("prefix", oldest.prefix())
+              .number("revision", oldest.revision());
+      case Condition.NewestUnder newest ->
+          body.text("type", "newest_under")
+              .text("prefix", newest.prefix())
+              .number("revision", newest.revision());
+      case Condition.FewerUnder fewer ->
+          body.text("type", "fewer_under")
+              .text("prefix", fewer.prefix())
+              .number("count", fewer.count());
+      case Condition.NewestMatching newest ->
+          body.text("type", "newest_matching")
+              .text("filter", newest.filter())
+              .number("revision", newest.revision());
+      case Condition.BucketAt at ->
+          body.text("type", "bucket_at").number("revision", at.revision());
+      case Condition.KeyLive live -> body.text("type", "key_live").text("key", live.key());
+      case Condition.LastMessageId last ->
+          body.text("type", "last_message_id").text("id", last.id());
+      default -> throw new IllegalArgumentException("cannot encode condition " + condition);
     }
   }
 

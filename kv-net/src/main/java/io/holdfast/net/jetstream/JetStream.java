@@ -210,7 +210,7 @@ public final class JetStream implements AutoCloseable {
     var republisher = new Republisher(router, cluster);
     store.view().addListener(republisher);
     if (checkpointer != null) {
-      var unused =
+      var _ =
           recovery
               .restore(checkpointer.load())
               .thenRun(() -> checkpointer.recoveryCompleted(consumers::all));

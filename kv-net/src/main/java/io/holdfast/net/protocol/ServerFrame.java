@@ -5,6 +5,7 @@ import io.holdfast.kv.Bytes;
 /** An immutable frame sent to a client. */
 public sealed interface ServerFrame {
   /** An {@code INFO} frame, sent on connect and when the server's state changes. */
+  @SuppressWarnings("AvoidCommonTypeNames") // Named after the frame.
   record Info(Bytes json) implements ServerFrame {}
 
   /**

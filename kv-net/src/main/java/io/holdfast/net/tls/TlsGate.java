@@ -150,7 +150,7 @@ public final class TlsGate extends ByteToMessageDecoder {
         bytes += input.readableBytes();
         if (bytes > MAX_BACKLOG_BYTES) {
           input.release();
-          var unused = ctx.close();
+          var _ = ctx.close();
           return;
         }
       }

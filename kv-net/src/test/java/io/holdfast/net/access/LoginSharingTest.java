@@ -54,7 +54,7 @@ class LoginSharingTest {
       assertInstanceOf(Verdict.Admitted.class, verdict(first, login));
       first.share(new Node("a", 1), timer, () -> true).serve(CompletableFuture::completedFuture);
 
-      var unused = second.share(new Node("b", 1), timer, () -> true);
+      var _ = second.share(new Node("b", 1), timer, () -> true);
       timer.submit(() -> {}).get(); // Runs after the first poll.
 
       assertInstanceOf(Verdict.Admitted.class, verdict(second, login));

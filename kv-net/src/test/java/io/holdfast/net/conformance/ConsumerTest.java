@@ -228,8 +228,12 @@ class ConsumerTest {
   void shouldListConsumersPageByPage() throws Exception {
     for (int i = 0; i < 300; i++) {
       // Nobody subscribes, so with the default threshold the first ones would expire after 5 s.
-      String config = "'name':'c%d','deliver_subject':'_D%d','inactive_threshold':60000000000";
-      wire.request(CREATE, body(config.formatted(1000 + i, i)));
+
+      wire.request(
+          CREATE,
+          body(
+              "'name':'c%d','deliver_subject':'_D%d','inactive_threshold':60000000000"
+                  .formatted(1000 + i, i)));
     }
 
     JsonResponse first = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':0}").success();

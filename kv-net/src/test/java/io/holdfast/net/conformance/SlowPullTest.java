@@ -63,7 +63,7 @@ class SlowPullTest {
     var ids =
         Thread.getAllStackTraces().keySet().stream()
             .filter(each -> each.getName().startsWith("holdfast-net"))
-            .mapToLong(Thread::getId)
+            .mapToLong(Thread::threadId)
             .toArray();
     long[] before = new long[ids.length];
     for (int i = 0; i < ids.length; i++) {

@@ -216,8 +216,12 @@ class StreamCreationTest {
     wire.bucket("B", "");
 
     for (String subject : List.of("$KV.B.>", "$KV.*.x", ">", "$KV.B.a")) {
-      String body = "{'name':'KV_C','subjects':['$KV.C.>','%s'],'max_msgs_per_subject':1}";
-      JsonResponse refused = wire.request("$JS.API.STREAM.CREATE.KV_C", body.formatted(subject));
+
+      JsonResponse refused =
+          wire.request(
+              "$JS.API.STREAM.CREATE.KV_C",
+              "{'name':'KV_C','subjects':['$KV.C.>','%s'],'max_msgs_per_subject':1}"
+                  .formatted(subject));
       assertEquals("400/10065 subjects overlap with an existing stream", refused.error(), subject);
     }
   }

@@ -114,28 +114,29 @@ public final class JsonGenerator {
   }
 
   private static void append(StringBuilder text, Object value, FuzzRandom dice) {
-    if (value instanceof Map<?, ?> map) {
-      String comma = "{";
-      for (Map.Entry<?, ?> field : map.entrySet()) {
-        text.append(comma).append('"').append(field.getKey()).append("\":");
-        append(text, field.getValue(), dice);
-        comma = dice.oneIn(40) ? " ,\n" : ",";
+    switch (value) {
+      case Map<?, ?> map -> {
+        String comma = "{";
+        for (Map.Entry<?, ?> field : map.entrySet()) {
+          text.append(comma).append('"').append(field.getKey()).append("\":");
+          append(text, field.getValue(), dice);
+          comma = dice.oneIn(40) ? " ,\n" : ",";
+        }
+        text.append(map.isEmpty() ? "{}" : "}");
       }
-      text.append(map.isEmpty() ? "{}" : "}");
-    } else if (value instanceof List<?> list) {
-      String comma = "[";
-      for (Object item : list) {
-        text.append(comma);
-        append(text, item, dice);
-        comma = ",";
+      case List<?> list -> {
+        String comma = "[";
+        for (Object item : list) {
+          text.append(comma);
+          append(text, item, dice);
+          comma = ",";
+        }
+        text.append(list.isEmpty() ? "[]" : "]");
       }
-      text.append(list.isEmpty() ? "[]" : "]");
-    } else if (value instanceof String string) {
-      text.append('"').append(string.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
-    } else if (value instanceof Raw raw) {
-      text.append(raw.text());
-    } else {
-      text.append(value);
+      case String string ->
+          text.append('"').append(string.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+      case Raw raw -> text.append(raw.text());
+      default -> text.append(value);
     }
   }
 }

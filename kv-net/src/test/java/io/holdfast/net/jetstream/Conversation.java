@@ -134,6 +134,6 @@ final class Conversation {
     var lines = new ArrayList<String>();
     lines.add(control);
     lines.addAll(List.of(shown.split("\r\n", -1)));
-    return lines;
+    return List.copyOf(lines);
   }
 }

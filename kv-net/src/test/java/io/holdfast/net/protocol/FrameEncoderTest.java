@@ -45,7 +45,7 @@ class FrameEncoderTest {
 
   @Test
   void shouldReleaseUnflushedBuffers() {
-    var unused = channel.write(new ServerFrame.Ping());
+    var _ = channel.write(new ServerFrame.Ping());
     channel.finishAndReleaseAll();
 
     assertNull(channel.readOutbound());

@@ -72,7 +72,7 @@ class NatsServerPermissionsTest {
 
     @Override
     public void reconnected() {
-      var unused = link.request(new Transport.Outgoing("$JS.API.INFO", Bytes.EMPTY));
+      var _ = link.request(new Transport.Outgoing("$JS.API.INFO", Bytes.EMPTY));
     }
 
     @Override

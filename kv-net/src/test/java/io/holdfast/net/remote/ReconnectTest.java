@@ -86,7 +86,7 @@ class ReconnectTest {
       one.stallRequests();
       // These fill the socket, so that the next write stays in the client's queue.
       for (int i = 0; i < 4; i++) {
-        var unused = bucket.putAsync("large", Bytes.wrap(new byte[900_000]));
+        var _ = bucket.putAsync("large", Bytes.wrap(new byte[900_000]));
       }
       assertThrows(IndeterminateException.class, () -> bucket.put("k", "old"));
       one.cut();
@@ -106,7 +106,7 @@ class ReconnectTest {
     try (var log = new LogText()) {
       for (int i = 0; i < 100; i++) {
         try (KeyValueStore store = connect(one.url())) {
-          var unused = store.bucket("B").watch(WatchOptions.all(), entry -> {});
+          var _ = store.bucket("B").watch(WatchOptions.all(), entry -> {});
         }
       }
 

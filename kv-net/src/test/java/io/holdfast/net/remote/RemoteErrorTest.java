@@ -128,7 +128,7 @@ class RemoteErrorTest {
       var client = new Client(10);
       client.scheduler.failAfter(Integer.MAX_VALUE);
       client.link.connected = false;
-      var unused =
+      var _ =
           client.bucket.watch(
               WatchOptions.all().from(new WatchOptions.Start.Updates()), entry -> {});
       client.call(() -> client.bucket.putAsync("first", Bytes.EMPTY));

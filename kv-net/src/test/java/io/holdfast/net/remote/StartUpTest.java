@@ -129,7 +129,7 @@ class StartUpTest {
     private Client() {}
 
     public static void run(String url) throws InterruptedException {
-      var unused = ClientTls.SYSTEM.context();
+      var _ = ClientTls.SYSTEM.context();
       try (var store = RemoteStore.connect(RemoteOptions.to(url).build())) {
         var bucket = store.createBucket(BucketConfig.of("b"));
         bucket.put("k", Bytes.EMPTY);

@@ -12,7 +12,7 @@ public final class JdkTls implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     // Otherwise Netty would see the property, and keep BoringSSL from all later tests.
-    var unused = OpenSsl.isAvailable();
+    var _ = OpenSsl.isAvailable();
     System.setProperty(PROPERTY, "true");
   }
 

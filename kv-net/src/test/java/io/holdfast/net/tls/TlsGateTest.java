@@ -90,7 +90,7 @@ class TlsGateTest {
 
     @Override
     public void refuse(@Nullable String text) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
 
     @Override

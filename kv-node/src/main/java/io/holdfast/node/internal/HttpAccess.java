@@ -114,7 +114,7 @@ public final class HttpAccess implements AutoCloseable {
             result.complete(Optional.of(admitted.identity()));
           } else if (verdict instanceof Verdict.Refused refused) {
             AuditLog.denied(request.toString(), "wrong user name or password");
-            var unused =
+            var _ =
                 result.completeOnTimeout(
                     Optional.empty(), refused.toldAfter().toNanos(), TimeUnit.NANOSECONDS);
           }

@@ -53,7 +53,7 @@ public final class ClusterDesk {
           CompletableFuture.completedFuture(
               new Answer.Refused(true, String.valueOf(e.getMessage())));
     }
-    var unused =
+    var _ =
         answer
             .exceptionally(ClusterDesk::refusal)
             .thenAccept(each -> to.accept(PeerQuestion.encode(each)));

@@ -53,7 +53,7 @@ final class DiskLeaderTransfer {
     others.retainAll(book.members());
     others.remove(log.self());
     if (busy.compareAndSet(false, true)) {
-      var unused =
+      var _ =
           peerClient
               .health(others)
               .thenAccept(this::transfer)
@@ -74,7 +74,7 @@ final class DiskLeaderTransfer {
           logger.warn(
               "The leader's disk is full; transferring leadership to {}",
               log.nameOf(each.getKey()));
-          var unused = handler.transferLeadership(each.getKey());
+          var _ = handler.transferLeadership(each.getKey());
         });
   }
 }

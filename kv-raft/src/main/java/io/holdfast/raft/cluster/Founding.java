@@ -179,7 +179,7 @@ public final class Founding implements Belonging {
   @Override
   public synchronized void superseded() {
     if (birth instanceof Awaited) {
-      var unused = replaced();
+      var _ = replaced();
     }
   }
 

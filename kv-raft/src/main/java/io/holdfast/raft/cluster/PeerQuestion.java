@@ -113,29 +113,30 @@ public sealed interface PeerQuestion {
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
-    if (this instanceof LetLead lead) {
-      out.u8(2);
-      write(out, lead.to());
-    } else if (this instanceof MayJoin join) {
-      out.u8(3);
-      write(out, join.member());
-      out.fixed64(join.claim());
-    } else if (this instanceof HaveMoved moved) {
-      out.u8(4);
-      write(out, moved.member());
-      out.string(moved.host());
-      out.varint(moved.port());
-    } else if (this instanceof GetHeap) {
-      out.u8(5);
-    } else if (this instanceof CheckFormat check) {
-      out.u8(6);
-      out.varint(check.format());
-    } else if (this instanceof GetHealth) {
-      out.u8(7);
-    } else if (this instanceof GetClock) {
-      out.u8(8);
-    } else {
-      out.u8(1);
+    switch (this) {
+      case LetLead lead -> {
+        out.u8(2);
+        write(out, lead.to());
+      }
+      case MayJoin join -> {
+        out.u8(3);
+        write(out, join.member());
+        out.fixed64(join.claim());
+      }
+      case HaveMoved moved -> {
+        out.u8(4);
+        write(out, moved.member());
+        out.string(moved.host());
+        out.varint(moved.port());
+      }
+      case GetHeap _ -> out.u8(5);
+      case CheckFormat check -> {
+        out.u8(6);
+        out.varint(check.format());
+      }
+      case GetHealth _ -> out.u8(7);
+      case GetClock _ -> out.u8(8);
+      default -> out.u8(1);
     }
     return out.toArray();
   }
@@ -169,32 +170,36 @@ public sealed interface PeerQuestion {
   static byte[] encode(Answer answer) {
     var out = new BinaryWriter(64);
     out.u8(MARK);
-    if (answer instanceof Answer.Health health) {
-      boolean withDisk = health.disk() != DiskSpeed.UNKNOWN;
-      out.u8(withDisk ? 5 : 1);
-      out.varint(health.term());
-      out.bool(health.leads());
-      out.list(List.copyOf(health.voters()), voter -> write(out, voter));
-      out.list(List.copyOf(health.coming()), voter -> write(out, voter));
-      out.varint(health.applied());
-      out.bool(health.room());
-      out.string(health.release());
-      out.string(health.clients());
-      if (withDisk) {
-        out.u8(health.disk().code());
+    switch (answer) {
+      case Answer.Health health -> {
+        boolean withDisk = health.disk() != DiskSpeed.UNKNOWN;
+        out.u8(withDisk ? 5 : 1);
+        out.varint(health.term());
+        out.bool(health.leads());
+        out.list(List.copyOf(health.voters()), voter -> write(out, voter));
+        out.list(List.copyOf(health.coming()), voter -> write(out, voter));
+        out.varint(health.applied());
+        out.bool(health.room());
+        out.string(health.release());
+        out.string(health.clients());
+        if (withDisk) {
+          out.u8(health.disk().code());
+        }
       }
-    } else if (answer instanceof Answer.Refused refused) {
-      out.u8(3);
-      out.bool(refused.forGood());
-      out.string(refused.why());
-    } else if (answer instanceof Answer.Heap heap) {
-      out.u8(4);
-      out.varint(heap.bytes());
-    } else if (answer instanceof Answer.Time time) {
-      out.u8(6);
-      out.fixed64(time.now().epochNanos());
-    } else {
-      out.u8(2);
+      case Answer.Refused refused -> {
+        out.u8(3);
+        out.bool(refused.forGood());
+        out.string(refused.why());
+      }
+      case Answer.Heap heap -> {
+        out.u8(4);
+        out.varint(heap.bytes());
+      }
+      case Answer.Time time -> {
+        out.u8(6);
+        out.fixed64(time.now().epochNanos());
+      }
+      default -> out.u8(2);
     }
     return out.toArray();
   }

@@ -91,7 +91,7 @@ final class PendingRemovals {
         leader.equals(log.self())
             ? CompletableFuture.completedFuture(handler.health())
             : peerClient.send(leader, new PeerQuestion.HowAreYou());
-    var unused =
+    var _ =
         asked.handle((answer, failure) -> {
           if (answer instanceof Answer.Health health && !health.voters().isEmpty()) {
             onHealth(health);

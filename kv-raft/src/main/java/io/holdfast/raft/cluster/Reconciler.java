@@ -104,7 +104,7 @@ final class Reconciler {
     lastApplied = applied;
     if (idlePolls == IDLE_POLLS && !before.containsAll(coming)) {
       idlePolls = 0;
-      var unused = log.submit(Command.Expire.in(log.term()));
+      var _ = log.submit(Command.Expire.in(log.term()));
     }
   }
 
@@ -212,7 +212,7 @@ final class Reconciler {
   }
 
   private boolean track(CompletableFuture<?> step, String what) {
-    var unused =
+    var _ =
         step.handle((done, failure) -> {
           if (failure != null) {
             logFailure(what, String.valueOf(failure.getMessage()));

@@ -50,7 +50,7 @@ final class SlowDiskStepDown {
     var others = new HashSet<>(voters);
     others.retainAll(book.members());
     others.remove(log.self());
-    var unused =
+    var _ =
         peerClient
             .health(others)
             .thenApply(health -> resign(health, voters.size()))

@@ -56,33 +56,36 @@ final class FrameFormat {
     int begin = out.writerIndex();
     out.writeZero(LENGTH_BYTES + CHECKSUM_BYTES);
     int body = out.writerIndex();
-    if (frame instanceof LinkFrame.Hello hello) {
-      out.writeByte(HELLO);
-      out.writeByte(hello.version());
-      writeText(hello.cluster(), out);
-      writeEndpoint(hello.from(), out);
-      writeEndpoint(hello.to(), out);
-    } else if (frame instanceof LinkFrame.Welcome) {
-      out.writeByte(WELCOME);
-    } else if (frame instanceof LinkFrame.NotYet) {
-      out.writeByte(NOT_YET);
-    } else if (frame instanceof LinkFrame.Refusal refusal) {
-      out.writeByte(REFUSAL);
-      writeText(refusal.reason(), out);
-    } else if (frame instanceof LinkFrame.Request request) {
-      out.writeByte(REQUEST);
-      out.writeLong(request.id());
-      writeMessage(request.content(), out);
-    } else if (frame instanceof LinkFrame.Response response) {
-      out.writeByte(RESPONSE);
-      out.writeLong(response.id());
-      writeMessage(response.content(), out);
-    } else if (frame instanceof LinkFrame.Failure failure) {
-      out.writeByte(FAILURE);
-      out.writeLong(failure.id());
-      writeText(failure.reason(), out);
-    } else {
-      out.writeByte(frame instanceof LinkFrame.Ping ? PING : PONG);
+    switch (frame) {
+      case LinkFrame.Hello hello -> {
+        out.writeByte(HELLO);
+        out.writeByte(hello.version());
+        writeText(hello.cluster(), out);
+        writeEndpoint(hello.from(), out);
+        writeEndpoint(hello.to(), out);
+      }
+      case LinkFrame.Welcome _ -> out.writeByte(WELCOME);
+      case LinkFrame.NotYet _ -> out.writeByte(NOT_YET);
+      case LinkFrame.Refusal refusal -> {
+        out.writeByte(REFUSAL);
+        writeText(refusal.reason(), out);
+      }
+      case LinkFrame.Request request -> {
+        out.writeByte(REQUEST);
+        out.writeLong(request.id());
+        writeMessage(request.content(), out);
+      }
+      case LinkFrame.Response response -> {
+        out.writeByte(RESPONSE);
+        out.writeLong(response.id());
+        writeMessage(response.content(), out);
+      }
+      case LinkFrame.Failure failure -> {
+        out.writeByte(FAILURE);
+        out.writeLong(failure.id());
+        writeText(failure.reason(), out);
+      }
+      default -> out.writeByte(frame instanceof LinkFrame.Ping ? PING : PONG);
     }
     int end = out.writerIndex();
     out.setInt(begin, end - begin - LENGTH_BYTES);

@@ -76,6 +76,7 @@ public final class LinkRpcFactory implements RaftRpcFactory {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
     return helper == LINKED ? new LinkRpcClient() : next().createRpcClient(helper);
   }

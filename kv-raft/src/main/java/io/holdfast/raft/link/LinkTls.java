@@ -100,7 +100,7 @@ public final class LinkTls {
    * @throws InvalidArgumentException if not
    */
   public static void check(Path authorities, Path certificate, Path key, String node) {
-    var unused = readChecked(authorities, certificate, key, node);
+    var _ = readChecked(authorities, certificate, key, node);
   }
 
   /**
@@ -120,7 +120,7 @@ public final class LinkTls {
    */
   public void checkFiles() {
     if (!contents(files).equals(current.contents)) {
-      var unused = reader.get();
+      var _ = reader.get();
     }
   }
 

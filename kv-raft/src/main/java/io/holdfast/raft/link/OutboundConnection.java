@@ -256,6 +256,7 @@ final class OutboundConnection {
   }
 
   /** Times out overdue requests and closes a stalled connection. */
+  @SuppressWarnings("ReferenceEquality")
   private void tick(Channel on) {
     if (over) {
       return;

@@ -50,7 +50,7 @@ class WriteBacklogTest {
 
     Write(Command command, Sender sender) {
       answer = batcher.submit(command, CommandSize.of(command), sender);
-      var unused =
+      var _ =
           answer.whenComplete((outcome, failed) -> {
             took = Duration.ofNanos(time.clock().nanos() - began);
             failure = failed;
@@ -126,7 +126,7 @@ class WriteBacklogTest {
     Sender greedy = Sender.client();
     Command flood = renewal(Bytes.wrap(new byte[bytes]));
     for (int i = 0; i < 20_000; i++) {
-      var unused = new Write(flood, greedy);
+      var _ = new Write(flood, greedy);
     }
     var renewal = new Write(renewal(Bytes.EMPTY));
     run(commitTime.multipliedBy(3));

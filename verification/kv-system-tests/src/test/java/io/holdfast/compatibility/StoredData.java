@@ -84,7 +84,7 @@ record StoredData(KeyValueStore store, Locks locks, String name, Path directory)
     locks.readWriteLock(name).readLock().acquire(Client.TIMEOUT);
     locks.semaphore(name, 1).resize(2);
     locks.semaphore(name, 2).acquire(Client.TIMEOUT);
-    var unused = locks.mutex(name).acquireAsync(DAY);
+    var _ = locks.mutex(name).acquireAsync(DAY);
     Eventually.until(Client.TIMEOUT, "a waiter", () -> !locks.status(name).waiters().isEmpty());
   }
 

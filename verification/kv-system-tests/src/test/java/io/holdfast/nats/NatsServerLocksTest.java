@@ -102,7 +102,7 @@ class NatsServerLocksTest {
     try {
       one.submit(() -> alice.locks.mutex("x").acquire(LONG)).get();
       other.submit(() -> bob.locks.mutex("y").acquire(LONG)).get();
-      var unused =
+      var _ =
           List.of(
               one.submit(() -> alice.locks.mutex("y").acquire(LONG)),
               other.submit(() -> bob.locks.mutex("x").acquire(LONG)));

@@ -104,7 +104,7 @@ class ClientErrorSimulationTest {
 
     void callMeanwhile(Supplier<CompletionStage<?>> call) {
       meanwhile(() -> {
-        var unused = call.get();
+        var _ = call.get();
       });
     }
 

@@ -26,7 +26,7 @@ class EvictionAuditIT {
         var locks = Locks.on(store)) {
       for (int permits = 1; permits <= 3; permits++) {
         var semaphore = locks.semaphore("exports" + permits, 4);
-        var unused = semaphore.acquire(permits, Duration.ofSeconds(30));
+        var _ = semaphore.acquire(permits, Duration.ofSeconds(30));
 
         assertTrue(semaphore.evictAsync(semaphore.statusAsync().get().holders().get(0)).get());
 

@@ -185,7 +185,7 @@ class FailingLogSimulationTest {
                   working.set(false);
                 }
               };
-          var unused =
+          var _ =
               Elections.on(world.victim.store(), world.options(world.victim))
                   .election("e")
                   .startCandidacy(Bytes.EMPTY, listener);
@@ -212,7 +212,7 @@ class FailingLogSimulationTest {
         printable,
         world -> {
           var calls = new AtomicInteger();
-          var unused =
+          var _ =
               Elections.on(world.victim.store(), world.options(world.victim))
                   .election("e")
                   .runWhileLeader(
@@ -253,7 +253,7 @@ class FailingLogSimulationTest {
         printable,
         world -> {
           var calls = new AtomicInteger();
-          var unused =
+          var _ =
               Partitions.on(world.victim.store(), world.options(world.victim))
                   .of("set", List.of("a"))
                   .repeat((partition, hold) -> {

@@ -202,7 +202,7 @@ class PartitionScaleIT {
   private void crash(Member member) {
     members.remove(member);
     member.store.close();
-    var unused = member.client.drainAsync(Duration.ZERO);
+    var _ = member.client.drainAsync(Duration.ZERO);
   }
 
   private void restartAll() throws Exception {

@@ -166,7 +166,7 @@ class SoakIT {
             sampling.readLock().unlock();
           }
         };
-    var unused = threads.scheduleWithFixedDelay(task, 0, pause.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = threads.scheduleWithFixedDelay(task, 0, pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private static void lead(ClusterProcesses cluster, RemoteCluster admin, int node)

@@ -35,30 +35,6 @@ class JavadocExamplesTest {
       Pattern.compile("(?s)\n \\* <pre>(?:\\{@code|<code>)(.*?)\n \\* (?:}|</code>)</pre>");
 
   /** What an example may take from the application around it. */
-  private static final String APPLICATION =
-      """
-      import io.holdfast.config.*;
-      import io.holdfast.election.*;
-      import io.holdfast.kv.*;
-      import io.holdfast.locks.*;
-      import io.holdfast.net.remote.*;
-      import io.holdfast.schedule.*;
-      import io.holdfast.spring.*;
-      import java.time.*;
-      import java.util.*;
-
-      abstract class %s {
-        KeyValueStore store;
-        Locks locks;
-        abstract void pay(Object invoice, FencingToken token);
-        abstract boolean processBatch(String source, FencingToken token);
-        abstract void awaitShutdown();
-        void example() throws Exception {
-      %s
-        }
-      }
-      """;
-
   @Test
   void shouldCompileTheExampleOfEachEntryType(@TempDir Path directory) throws IOException {
     var arguments =
@@ -77,7 +53,31 @@ class JavadocExamplesTest {
       String code = example.group(1).replace("\n *", "\n").replace("&#64;", "@");
       String name = Path.of(type.getKey()).getFileName() + "Example";
       arguments.add(
-          Files.writeString(directory.resolve(name + ".java"), APPLICATION.formatted(name, code))
+          Files.writeString(
+                  directory.resolve(name + ".java"),
+                  """
+                  import io.holdfast.config.*;
+                  import io.holdfast.election.*;
+                  import io.holdfast.kv.*;
+                  import io.holdfast.locks.*;
+                  import io.holdfast.net.remote.*;
+                  import io.holdfast.schedule.*;
+                  import io.holdfast.spring.*;
+                  import java.time.*;
+                  import java.util.*;
+
+                  abstract class %s {
+                    KeyValueStore store;
+                    Locks locks;
+                    abstract void pay(Object invoice, FencingToken token);
+                    abstract boolean processBatch(String source, FencingToken token);
+                    abstract void awaitShutdown();
+                    void example() throws Exception {
+                  %s
+                    }
+                  }
+                  """
+                      .formatted(name, code))
               .toString());
     }
 

@@ -58,7 +58,7 @@ class EditOrderTest {
     for (int i = 0; i < 10; i++) {
       writes.add(writer.edit().put("limit", "edited").commitAsync());
       // An edit that fails does not stop the later writes.
-      var unused = writer.edit().put("limit", "refused").onlyAt(0).commitAsync();
+      var _ = writer.edit().put("limit", "refused").onlyAt(0).commitAsync();
       writes.add(bucket.deleteAsync("limit"));
       writes.add(writer.edit().put("limit", "edited again").commitAsync());
       long last = i % 2 == 0 ? bucket.put("limit", "" + i) : writer.edit().put("limit", i).commit();

@@ -29,7 +29,7 @@ class EmbeddedErrorTest {
       var scheduler = new OneErrorScheduler(time);
       Bucket bucket = InMemoryStore.open(scheduler).createBucket(BucketConfig.of("b"));
       var seen = new AtomicLong();
-      var unused = bucket.watch(WatchOptions.all(), entry -> seen.set(entry.revision()));
+      var _ = bucket.watch(WatchOptions.all(), entry -> seen.set(entry.revision()));
       scheduler.failAfter(step);
       var first = bucket.putAsync("a", Bytes.EMPTY).toCompletableFuture();
       time.advance(Duration.ofMillis(200));

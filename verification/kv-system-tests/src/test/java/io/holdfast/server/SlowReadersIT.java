@@ -29,15 +29,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Timeout(120)
 class SlowReadersIT {
-  private static final String GET =
-      "PUB $JS.API.DIRECT.GET.KV_data.$KV.data.large inbox%d 0\r\n\r\n";
 
   private static Socket request(ServerProcess server, int number) throws IOException {
     var reader = new Socket(InetAddress.getLoopbackAddress(), server.port());
     String login = "CONNECT {\"verbose\":false,\"headers\":true}\r\nSUB inbox" + number + " 1\r\n";
     reader
         .getOutputStream()
-        .write((login + GET.formatted(number).repeat(50)).getBytes(StandardCharsets.US_ASCII));
+        .write(
+            (login
+                    + "PUB $JS.API.DIRECT.GET.KV_data.$KV.data.large inbox%d 0\r\n\r\n"
+                        .formatted(number)
+                        .repeat(50))
+                .getBytes(StandardCharsets.US_ASCII));
     return reader;
   }
 

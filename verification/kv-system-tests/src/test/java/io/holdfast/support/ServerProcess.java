@@ -70,7 +70,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Returns null if the server exits without a line, or is killed because it stays silent. */
   private static @Nullable String firstLine(Process process) throws IOException {
     var patience = new CompletableFuture<Void>();
-    var unused =
+    var _ =
         patience
             .completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS)
             .thenRun(() -> endNow(process));

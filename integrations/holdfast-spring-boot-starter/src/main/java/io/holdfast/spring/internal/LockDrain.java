@@ -29,6 +29,7 @@ final class LockDrain implements BeanFactoryInitializer<ListableBeanFactory>, Di
 
   private volatile Duration timeout;
 
+  @SuppressWarnings("ReferenceEquality")
   LockDrain(Locks locks, Duration timeout, Duration closeTimeout, @Nullable LockDrain ofParent) {
     this.locks = locks;
     this.timeout = timeout;

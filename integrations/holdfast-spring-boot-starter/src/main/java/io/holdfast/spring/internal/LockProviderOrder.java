@@ -39,7 +39,7 @@ final class LockProviderOrder implements BeanFactoryInitializer<ConfigurableList
       return;
     }
     if (Stream.of(beans.getBeanDefinitionNames()).anyMatch(name -> name.startsWith(SHEDLOCK))) {
-      var unused = beans.getBean(IntegrationProperties.class).require();
+      var _ = beans.getBean(IntegrationProperties.class).require();
     }
     try {
       beans.getBean(PROVIDER);

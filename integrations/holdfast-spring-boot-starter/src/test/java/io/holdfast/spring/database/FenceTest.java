@@ -236,7 +236,11 @@ class FenceTest {
             METHODS.lockedStage(
                 "stages", increment.subscribeOn(Schedulers.boundedElastic())::toFuture);
 
-    METHODS.transaction(() -> CompletableFuture.allOf(call.get(), call.get()).join());
+    METHODS.transaction(() -> {
+      var first = call.get();
+      var second = call.get();
+      return CompletableFuture.allOf(first, second).join();
+    });
 
     assertEquals(2, Bank.balance("stages"));
   }

@@ -149,7 +149,7 @@ class LostUpdateTest {
           var subscription =
               cell.call(work)
                   .subscribe(null, result::completeExceptionally, () -> result.complete(null));
-          var unused = result.whenComplete((value, error) -> subscription.dispose());
+          var _ = result.whenComplete((value, error) -> subscription.dispose());
         });
     return result;
   }

@@ -142,6 +142,7 @@ final class Managers {
             });
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static <T> T stub(Class<T> type, Function<String, Object> answers) {
     return type.cast(
         Proxy.newProxyInstance(

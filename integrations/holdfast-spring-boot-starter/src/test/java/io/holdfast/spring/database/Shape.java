@@ -357,7 +357,7 @@ record Shape(String name, Consumer<Scenario> request, List<Trait> traits) {
         kind + " field, open-in-view",
         s ->
             s.openInView(() -> {
-              var unused = traits.length == 0 ? s.guest() : s.subscriber();
+              var _ = traits.length == 0 ? s.guest() : s.subscriber();
               s.method(JPA, () -> increment.accept(s));
             }),
         traits);

@@ -29,7 +29,7 @@ class UnprotectedMethodsTest {
   static class Stock {
     @DistributedLock("stock:#{#id}")
     public void take(int count, long id) {
-      var unused = CurrentToken.get();
+      var _ = CurrentToken.get();
     }
   }
 

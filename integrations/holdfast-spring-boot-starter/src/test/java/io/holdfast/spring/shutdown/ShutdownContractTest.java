@@ -105,7 +105,7 @@ class ShutdownContractTest {
       var started = new CompletableFuture<Void>();
       var stopped = new CompletableFuture<Void>();
       var overlapped = new CompletableFuture<Boolean>();
-      var rivalNanos = overlapped.thenApply(unused -> System.nanoTime());
+      var rivalNanos = overlapped.thenApply(_ -> System.nanoTime());
       Runnable body =
           () -> {
             started.complete(null);

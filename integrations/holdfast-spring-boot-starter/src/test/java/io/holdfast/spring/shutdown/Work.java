@@ -103,7 +103,7 @@ enum Work {
   /** Opens a client that runs {@code body} once it has the lock {@code name}. */
   Client start(
       KeyValueStore store, UnaryOperator<LocksOptions> options, String name, Runnable body) {
-    switch (this) {
+    return switch (this) {
       case SHEDLOCK, LEASED_SHEDLOCK -> {
         var threads = ThreadScheduler.create(name);
         var chosen = options.apply(LocksOptions.on(threads));
@@ -114,7 +114,7 @@ enum Work {
         var provider = HoldfastLockProvider.on(store, chosen, tasks);
         Duration maximum = this == SHEDLOCK ? chosen.leaseTtl().multipliedBy(3) : LONG;
         inBackground(() -> runTask(provider, name, maximum, body));
-        return new Client(
+        yield new Client(
             () -> {
               provider.close();
               threads.close();
@@ -125,14 +125,14 @@ enum Work {
       case LEADER -> {
         var elections = Elections.on(store, options);
         elections.election(name).runWhileLeader(Bytes.EMPTY, term -> body.run());
-        return new Client(elections::close, elections::drain, null);
+        yield new Client(elections::close, elections::drain, null);
       }
       case JOB, SPREAD_JOB -> {
         var jobs = Jobs.on(store, options);
         jobs.start(
             this == JOB ? JobOptions.DEFAULT.onLeader() : JobOptions.DEFAULT.spread(),
             Job.every(name, Duration.ofSeconds(1), run -> body.run()));
-        return new Client(jobs::close, jobs::drain, null);
+        yield new Client(jobs::close, jobs::drain, null);
       }
       case PARTITION -> {
         var partitions = Partitions.on(store, options);
@@ -141,14 +141,14 @@ enum Work {
             .of("set", List.of(name))
             .as("worker", Duration.ZERO)
             .run((partition, hold) -> body.run());
-        return new Client(partitions::close, partitions::drain, null);
+        yield new Client(partitions::close, partitions::drain, null);
       }
       default -> {
         var locks = Locks.on(store, options);
         inBackground(() -> run(locks, name, body));
-        return new Client(locks::close, locks::drain, locks);
+        yield new Client(locks::close, locks::drain, locks);
       }
-    }
+    };
   }
 
   private Object run(Locks locks, String name, Runnable body) throws InterruptedException {

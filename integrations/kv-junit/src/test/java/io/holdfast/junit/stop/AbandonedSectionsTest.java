@@ -65,11 +65,11 @@ class AbandonedSectionsTest {
         // From 0.1 ms to 0.2 s, so that calls end at every stage on slow and fast machines.
         int micros = 100 << random.nextInt(12);
         if (random.nextBoolean()) {
-          var unused = result.orTimeout(micros, MICROSECONDS);
+          var _ = result.orTimeout(micros, MICROSECONDS);
         } else {
           after(micros).execute(() -> result.cancel(true));
         }
-        var unused =
+        var _ =
             result.whenComplete((value, error) -> {
               finished.addAndGet(error == null ? 1 : 0);
               slots.release();

@@ -184,7 +184,7 @@ class ClosingCallersTest {
   void shouldNotBlockAListenerThatPrecedesTheCancellation() {
     var started = new CompletableFuture<>();
     var stage = new CompletableFuture<>();
-    var unused =
+    var _ =
         locks
             .mutex("a")
             .whileHeldAsync(

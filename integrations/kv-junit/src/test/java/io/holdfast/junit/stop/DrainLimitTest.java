@@ -98,13 +98,13 @@ class DrainLimitTest {
         var locks = Locks.on(store, options);
         var held = locks.mutex("a").acquireAsync(TIMEOUT);
         if (kind == Kind.IDLE_LOCKS) {
-          var unused = held.thenCompose(hold -> hold.releaseAsync());
+          var _ = held.thenCompose(hold -> hold.releaseAsync());
         }
         yield locks::drainAsync;
       }
       case ELECTIONS -> {
         var elections = Elections.on(store, options);
-        var unused = elections.election("a").campaignAsync(Bytes.EMPTY);
+        var _ = elections.election("a").campaignAsync(Bytes.EMPTY);
         yield elections::drainAsync;
       }
       case JOBS, SPREAD_JOBS -> {
@@ -116,7 +116,7 @@ class DrainLimitTest {
       }
       case PARTITIONS -> {
         var partitions = Partitions.on(store, options);
-        var unused = partitions.of("a", List.of("x", "y")).repeat((partition, hold) -> false);
+        var _ = partitions.of("a", List.of("x", "y")).repeat((partition, hold) -> false);
         yield partitions::drainAsync;
       }
     };

@@ -204,7 +204,7 @@ enum Recipe {
   }
 
   private static Call owning(CompletableFuture<?> request, Runnable work) {
-    var unused =
+    var _ =
         request.thenAccept(grant -> {
           try {
             if (grant != null) {

@@ -77,7 +77,7 @@ final class ClusterDirectory implements AutoCloseable {
       return all.filter(each -> Files.exists(each.resolve("holdfast.conf")))
           .map(each -> String.valueOf(each.getFileName()))
           .filter(name -> name.matches("n\\d{1,6}|" + SECRET))
-          .sorted(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()))
+          .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
           .toList();
     }
   }
@@ -213,21 +213,21 @@ final class ClusterDirectory implements AutoCloseable {
     var text = new StringWriter();
     journal.store(text, "The next command that changes this directory writes these files first.");
     PrivateFiles.replace(path(JOURNAL), text.toString());
-    var unused = finishPending();
+    var _ = finishPending();
   }
 
   /** Refuses a text that a server would reject, unless it rejects the present one too. */
   private static void checkUsers(Path file, String text) throws IOException {
     Path draft = PrivateFiles.draftOf(file);
     try {
-      var unused = ServerConfig.read(file);
+      var _ = ServerConfig.read(file);
     } catch (InvalidArgumentException needsTheServersVariables) {
       return;
     }
     try {
       Files.deleteIfExists(draft);
       PrivateFiles.create(draft, text);
-      var unused = ServerConfig.read(draft);
+      var _ = ServerConfig.read(draft);
     } catch (InvalidArgumentException e) {
       throw new InvalidArgumentException(
           "the change would make " + file + " invalid, so nothing was written: " + e.getMessage(),

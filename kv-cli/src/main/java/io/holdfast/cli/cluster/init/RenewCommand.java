@@ -29,7 +29,7 @@ public final class RenewCommand extends DirectoryCommand {
     CertificateAuthority authority = cluster.authority();
     var files = new HashMap<String, String>();
     for (String file : cluster.nodeCertificates()) {
-      var unused = cluster.issuer(file);
+      var _ = cluster.issuer(file);
       files.put(file, authority.renew(cluster.certificates(file).get(0)));
     }
     var next = new ArrayList<>(List.of(deliver(cluster)));

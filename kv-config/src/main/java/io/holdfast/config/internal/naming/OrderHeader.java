@@ -75,7 +75,7 @@ public final class OrderHeader {
                 : key.substring(0, Integer.parseInt(word.substring(0, colon)))
                     + URLDecoder.decode(word.substring(colon + 1), StandardCharsets.UTF_8));
       }
-      return keys;
+      return List.copyOf(keys);
     } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
       return List.of();
     }

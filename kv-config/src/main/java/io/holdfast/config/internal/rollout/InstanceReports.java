@@ -17,6 +17,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Waiting;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -147,7 +148,7 @@ public final class InstanceReports {
         lists.put(report.key(), list(report, field));
       }
       lists.values().removeIf(List::isEmpty);
-      return lists;
+      return Collections.unmodifiableMap(lists);
     } catch (NotFoundException noReports) {
       return Map.of();
     }

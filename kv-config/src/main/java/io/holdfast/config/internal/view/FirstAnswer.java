@@ -30,7 +30,7 @@ final class FirstAnswer {
     long left = deadlineNanos - clock.nanos();
     if (known.getCount() > 0 && left > 0 && !HandOff.isDispatched()) {
       try {
-        var unused = known.await(left, TimeUnit.NANOSECONDS);
+        var _ = known.await(left, TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

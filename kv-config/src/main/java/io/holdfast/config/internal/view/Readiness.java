@@ -75,7 +75,7 @@ final class Readiness {
     var ready = new CompletableFuture<State>();
     var timer = scheduler.schedule(timeout, () -> onTimeout(ready, timeout));
     // Uses a separate mailbox because the caller's dependent stages may block.
-    var unused =
+    var _ =
         loaded
             .thenCompose(state -> lookup.finished().thenApply(searched -> state))
             .whenCompleteAsync(

@@ -36,7 +36,7 @@ public final class HandOff {
 
   static {
     // A class of the JDK that is first initialized while the heap is full stays unusable.
-    var unused = isDispatched(null);
+    var _ = isDispatched(null);
   }
 
   private HandOff() {}

@@ -24,7 +24,7 @@ public final class Log {
   Log(Logger logger) {
     this.logger = logger;
     // Initializes the classes of the check, which a full heap would leave unusable.
-    var unused = isEnabled(Level.ERROR);
+    var _ = isEnabled(Level.ERROR);
   }
 
   public static Log of(Class<?> owner) {

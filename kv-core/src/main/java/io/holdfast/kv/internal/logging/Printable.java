@@ -32,7 +32,7 @@ public final class Printable {
   /** Returns {@code failure} if it can be printed, or else a stand-in with its stack trace. */
   static Throwable failure(Throwable failure) {
     try {
-      var unused = failure.getMessage();
+      var _ = failure.getMessage();
       failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
       return failure;
     } catch (Throwable unprintable) {
@@ -43,7 +43,7 @@ public final class Printable {
   /** Like {@link #failure}, for a future, whose later stages hang if {@code toString} throws. */
   public static Throwable forFuture(Throwable failure) {
     try {
-      var unused = failure.toString();
+      var _ = failure.toString();
       return failure;
     } catch (Throwable unprintable) {
       return standIn(failure);

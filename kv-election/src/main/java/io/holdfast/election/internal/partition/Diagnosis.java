@@ -30,9 +30,6 @@ final class Diagnosis {
 
   private static final int NOTABLE_RESTARTS = 3;
 
-  private static final String CROWDED =
-      "%s has failing calls; its full pool recently kept each of %s partitions from its turn: %s";
-
   private final Instant now;
   private final List<Entry> entries = new ArrayList<>();
   private final Set<String> longAwaitedLocks = new HashSet<>();
@@ -55,7 +52,9 @@ final class Diagnosis {
       worker.of(Notes.Kind.SITTING_OUT).forEach(note -> workers.add(note.detail()));
       var delayed = worker.of(Notes.Kind.DELAYED).map(Note::partition).toList();
       if (!delayed.isEmpty()) {
-        workers.add(CROWDED.formatted(worker.member(), delayed.size(), String.join(", ", delayed)));
+        workers.add(
+            "%s has failing calls; its full pool recently kept each of %s partitions from its turn: %s"
+                .formatted(worker.member(), delayed.size(), String.join(", ", delayed)));
       }
     } else if (LockKeys.isTicket(entry.key()) && entry.created().isBefore(now.minus(LONG))) {
       longAwaitedLocks.add(LockKeys.name(entry.key()));
@@ -105,8 +104,12 @@ final class Diagnosis {
     if (until != null && until.isAfter(now)) {
       state = State.RESERVED;
       if (planned != null && !until.minus(share.restartDelay()).isAfter(now.minus(LONG))) {
-        String reason = "it waits for %s to restart, until %s";
-        waiting = new Trouble(Cause.STALLED, reason.formatted(member, until.truncatedTo(SECONDS)));
+
+        waiting =
+            new Trouble(
+                Cause.STALLED,
+                "it waits for %s to restart, until %s"
+                    .formatted(member, until.truncatedTo(SECONDS)));
       }
     }
     for (String name : share.partitions()) {

@@ -230,7 +230,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
         .filter(claim -> claim.emptySearches > 1)
         .forEach(claim -> all.add(new Notes.Note(Notes.Kind.KEPT, claim.partition, "")));
     if (all.isEmpty()) {
-      var unused = withdrawNotes();
+      var _ = withdrawNotes();
       return;
     }
     if (notesMembership == null) {

@@ -52,7 +52,7 @@ record WorkerContext(
 
   /** Runs a task in the mailbox once the future has completed in any way. */
   void when(CompletableFuture<?> future, Runnable task) {
-    var unused = future.whenComplete((result, error) -> run(task));
+    var _ = future.whenComplete((result, error) -> run(task));
   }
 
   Scheduler.Cancellation after(Duration delay, Runnable task) {

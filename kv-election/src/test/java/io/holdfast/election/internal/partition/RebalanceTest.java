@@ -425,7 +425,7 @@ class RebalanceTest {
     assertEquals(5, Search.in(meters).tag("set", SET).meters().size());
 
     for (VirtualWorker each : workers) {
-      var unused = each.worker.closeAsync();
+      var _ = each.worker.closeAsync();
     }
     pass(Duration.ofMinutes(1));
     assertEquals(5, Search.in(meters).tag("set", SET).meters().size(), "can still be scraped");

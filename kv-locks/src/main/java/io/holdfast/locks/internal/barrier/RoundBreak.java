@@ -38,7 +38,7 @@ final class RoundBreak {
     // In a flood of callers that leave, the waiters are left to their timeouts.
     if (window.waiting(barrier) < CyclicBarrier.MAX_PARTIES
         && window.waitingKeys() < RequestWindows.MAX_ACQUIRES) {
-      var unused = window.submit(barrier, this::read);
+      var _ = window.submit(barrier, this::read);
     }
   }
 

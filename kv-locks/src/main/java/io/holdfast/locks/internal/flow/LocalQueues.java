@@ -30,7 +30,7 @@ public final class LocalQueues {
 
   /** Adds a waiter whose ticket under the prefix {@code queue} has {@code revision}. */
   public Place join(String queue, long revision, Waiter waiter) {
-    var places = queues.computeIfAbsent(queue, unused -> new TreeMap<>());
+    var places = queues.computeIfAbsent(queue, _ -> new TreeMap<>());
     var place = new Place(queue, revision, waiter);
     places.put(revision, place);
     place.active = places.firstKey() == revision;

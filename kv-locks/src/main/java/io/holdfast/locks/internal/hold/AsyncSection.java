@@ -43,7 +43,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
 
   private void await(CompletableFuture<H> grant) {
     var unusedWithdrawal = result.whenComplete((value, error) -> grant.cancel(false));
-    var unused =
+    var _ =
         grant.whenComplete((held, error) -> {
           if (error != null) {
             result.completeExceptionally(Waiting.causeOf(error));
@@ -64,7 +64,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     var unusedRelease =
         Futures.printable(stage)
             .whenComplete((value, error) -> {
-              var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
+              var _ = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
             });
     // Cancelling a stage need not stop its work, so a caller that leaves must not cancel it.
     held.onLost(reason -> cancel(stage));
@@ -91,7 +91,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     HoldWork.of(held).stageEnded(error);
     Throwable failure = failure(held, error == null ? null : Waiting.causeOf(error));
     // A rejected release is retried until the lease ends, and does not undo the task's work.
-    var unused =
+    var _ =
         held.releaseAsync()
             .whenComplete((outcome, rejection) -> Futures.settle(result, value, failure));
   }

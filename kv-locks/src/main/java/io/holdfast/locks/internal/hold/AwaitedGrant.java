@@ -35,7 +35,7 @@ public final class AwaitedGrant<T> extends CompletableFuture<T> {
     }
     var result = new AwaitedGrant<T>(enter);
     Futures.whenDone(result, () -> call.cancel(false));
-    var unused =
+    var _ =
         call.whenComplete((granted, error) -> {
           if (error != null) {
             result.completeExceptionally(error);

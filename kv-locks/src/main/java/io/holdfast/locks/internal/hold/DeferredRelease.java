@@ -135,7 +135,7 @@ public final class DeferredRelease {
     if (!pending) {
       pending = true;
       // The transaction is running work, and the holder has kept to its maximum time.
-      var unused = hold.work.tryBegin();
+      var _ = hold.work.tryBegin();
       hold.removeMaximum();
       owner.add(key, this);
     }

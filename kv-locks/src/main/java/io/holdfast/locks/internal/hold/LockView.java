@@ -125,7 +125,7 @@ public final class LockView implements ThreadOwnedLock {
     own.disown();
     if (!own.isOver()) {
       // A later renewal would revive a hold that is in doubt, and nobody would unlock it.
-      var unused = own.held.releaseAsync();
+      var _ = own.held.releaseAsync();
     } else if (own.held instanceof HeldLock lost) {
       // The thread may skip its unlock, and its transaction must not commit either way.
       lost.deferred().offerToCaller();
@@ -151,7 +151,7 @@ public final class LockView implements ThreadOwnedLock {
   }
 
   private void enter(Hold granted) {
-    var unused = holds.enter(Acquirer.entered(granted), source);
+    var _ = holds.enter(Acquirer.entered(granted), source);
   }
 
   private static <T> T uninterrupted(CompletableFuture<T> answer) {

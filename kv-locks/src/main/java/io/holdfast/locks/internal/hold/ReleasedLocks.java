@@ -46,7 +46,7 @@ public final class ReleasedLocks {
   void whenAdded(Key key, CompletableFuture<?> call, Runnable retake) {
     var waiter = new Waiter(key, call, retake);
     waiters.add(waiter);
-    var unused = call.whenComplete((result, error) -> waiters.remove(waiter));
+    var _ = call.whenComplete((result, error) -> waiters.remove(waiter));
     if (releases.containsKey(key)) {
       wake(key);
     }

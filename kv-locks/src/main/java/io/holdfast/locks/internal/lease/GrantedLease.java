@@ -208,7 +208,7 @@ final class GrantedLease implements Lease, LeaseListener {
     }
     var result = client.newRevocation();
     session.post(() -> {
-      var unused = lease.close().thenRun(() -> client.finish(result, lease.deleteFailure()));
+      var _ = lease.close().thenRun(() -> client.finish(result, lease.deleteFailure()));
     });
     return session.context.around(result);
   }

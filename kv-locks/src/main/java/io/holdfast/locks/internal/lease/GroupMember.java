@@ -52,6 +52,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   private Group.Member stored;
 
   /** The callers who wait until the member's value is stored. */
+  @SuppressWarnings("UndefinedEquals") // By identity.
   private final Set<CompletableFuture<Void>> updates = new LinkedHashSet<>(0);
 
   /** The lease with which the key is being written, so that values arrive in order. */
@@ -92,7 +93,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         stop();
       }
     });
-    var unused =
+    var _ =
         visible.whenComplete((joined, error) -> {
           if (error != null) {
             session.post(() -> client.stop(this));
@@ -217,7 +218,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     member = changed;
     updates.add(updated);
     var timeout = session.after(session.options.leaseTtl(), () -> timedOut(updated));
-    var unused = updated.whenComplete((done, error) -> timeout.cancel());
+    var _ = updated.whenComplete((done, error) -> timeout.cancel());
     if (ready != null) {
       register(ready);
     }
@@ -246,7 +247,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     if (former.isEmpty()) {
       scheduleKeyCheck(lease);
     } else {
-      var unused = closeAll(former).thenRun(() -> checkKey(lease));
+      var _ = closeAll(former).thenRun(() -> checkKey(lease));
       former.clear();
     }
   }
@@ -317,7 +318,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     log.warn(
         "Member {} of group '{}' will rejoin: {}", member.id(), keys.name(), reason.describe());
     if (record instanceof PlainRecord) {
-      var unused = lease.close().thenRun(() -> rejoinOnceDeleted(lease, record));
+      var _ = lease.close().thenRun(() -> rejoinOnceDeleted(lease, record));
     } else {
       replace(lease);
     }
@@ -328,7 +329,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
       former.add(lease);
     }
     if (former.size() > MAX_FORMER_LEASES) {
-      var unused = former.remove().close();
+      var _ = former.remove().close();
     }
     start();
   }
@@ -381,7 +382,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     if (!joinedBefore) {
       client.fail(result, LeaseClient.closedError());
     }
-    var unused = closeAll(leases());
+    var _ = closeAll(leases());
   }
 
   private List<SessionLease> leases() {
@@ -398,7 +399,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     var left = client.newRevocation();
     session.post(() -> {
       client.stop(this);
-      var unused = closeAll(leases()).thenRun(() -> client.finish(left, deleteFailure()));
+      var _ = closeAll(leases()).thenRun(() -> client.finish(left, deleteFailure()));
     });
     return session.context.around(left);
   }

@@ -70,7 +70,7 @@ public final class LeaseClient implements Leases {
     CompletableFuture<Lease> result = session.futures.create();
     session.post(() -> grant(ttl, result, true));
     CompletableFuture<Lease> visible = session.context.around(result);
-    var unused =
+    var _ =
         visible.whenComplete((lease, error) -> {
           if (error != null) {
             // Withdraws the grant, or revokes it if it arrived while the caller gave up.
@@ -87,7 +87,7 @@ public final class LeaseClient implements Leases {
   }
 
   private static void revokeUnclaimed(Lease lease) {
-    var unused = lease.revokeAsync();
+    var _ = lease.revokeAsync();
   }
 
   private void grant(Duration ttl, CompletableFuture<Lease> result, boolean mayRepeat) {
@@ -178,7 +178,7 @@ public final class LeaseClient implements Leases {
       closing = true;
       List.copyOf(activities).forEach(this::stop);
       var unusedEnd = leasesEnded.thenRun(() -> session.runOutside(this::ended));
-      var unused = session.close().thenRun(() -> leasesEnded.complete(null));
+      var _ = session.close().thenRun(() -> leasesEnded.complete(null));
     }
   }
 

@@ -41,7 +41,7 @@ record LeasedGroup(LeaseClient client, GroupKeys keys) implements Group {
     return Acquirer.await(
         joined,
         unclaimed -> {
-          var unused = unclaimed.leaveAsync();
+          var _ = unclaimed.leaveAsync();
         });
   }
 

@@ -54,7 +54,7 @@ final class MultiCall<T> {
       end(null);
       throw e;
     }
-    var unused = result.whenComplete((granted, error) -> end(granted));
+    var _ = result.whenComplete((granted, error) -> end(granted));
   }
 
   /** Returns the locks that it has not taken back. */
@@ -96,7 +96,7 @@ final class MultiCall<T> {
   private static void releaseUnclaimed(Object result) {
     HeldLocks held = holdIn(result);
     if (held != null) {
-      var unused = held.releaseAsync();
+      var _ = held.releaseAsync();
     }
   }
 

@@ -57,7 +57,7 @@ final class MultiRequest implements Acquisition.Request {
   }
 
   private static void releaseUnclaimed(MultiHold unclaimed) {
-    var unused = unclaimed.releaseAsync();
+    var _ = unclaimed.releaseAsync();
   }
 
   List<LockKeys> locks() {

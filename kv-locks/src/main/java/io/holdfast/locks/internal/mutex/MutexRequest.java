@@ -36,7 +36,7 @@ record MutexRequest(
   @Override
   public void applyTo(HeldLock retaken) {
     if (!value.equals(Bytes.EMPTY)) {
-      var unused = retaken.updateValueAsync(value);
+      var _ = retaken.updateValueAsync(value);
     }
   }
 

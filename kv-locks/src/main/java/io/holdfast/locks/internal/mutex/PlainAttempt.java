@@ -427,7 +427,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
   public void cancel(Runnable sealed) {
     end();
     var removals = Stream.of(ticket, lock).filter(Objects::nonNull).map(SessionLease::close);
-    var unused =
+    var _ =
         CompletableFuture.allOf(removals.toArray(CompletableFuture<?>[]::new))
             .thenRunAsync(sealed, session::run);
   }
@@ -442,7 +442,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     }
     if (ticket != null) {
       ticket.remove(this);
-      var unused = ticket.close();
+      var _ = ticket.close();
     }
   }
 

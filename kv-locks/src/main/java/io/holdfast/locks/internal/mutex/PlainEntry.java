@@ -80,7 +80,7 @@ record PlainEntry(Session session, PlainRecord record, SessionLease lease) imple
   public void startRelease(Consumer<ReleaseOutcome> done, Consumer<Throwable> refused) {
     // Renewals have stopped, so the entry expires within one TTL even if the store does not reply.
     var latest = session.after(record.ttl(), () -> done.accept(ReleaseOutcome.RELEASED));
-    var unused =
+    var _ =
         lease
             .close()
             .thenAccept(alive -> {

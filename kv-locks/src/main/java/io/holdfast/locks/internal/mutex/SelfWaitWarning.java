@@ -32,6 +32,6 @@ final class SelfWaitWarning {
                     part.name());
               }
             });
-    var unused = wait.whenComplete((result, error) -> timer.cancel());
+    var _ = wait.whenComplete((result, error) -> timer.cancel());
   }
 }

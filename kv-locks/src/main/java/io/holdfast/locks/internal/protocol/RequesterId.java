@@ -22,7 +22,7 @@ public record RequesterId(long mark) {
   private static final int DIGITS = 16;
 
   public static RequesterId thisThread() {
-    return of(PROCESS, Thread.currentThread().getId());
+    return of(PROCESS, Thread.currentThread().threadId());
   }
 
   /** Derives the ID of a thread from its process's random ID. */

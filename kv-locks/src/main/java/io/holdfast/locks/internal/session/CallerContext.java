@@ -83,7 +83,7 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
       log.debug("The context wrapper failed; completing without the caller's context", e);
       return future;
     }
-    var unused =
+    var _ =
         future.whenComplete((value, error) ->
             running.accept(() -> {
               if (error == null) {

@@ -26,7 +26,7 @@ public final class PendingFutures {
   public <T> CompletableFuture<T> track(CompletableFuture<T> future) {
     var key = new Object();
     tracked.put(key, future);
-    var unused = future.whenComplete((value, error) -> tracked.remove(key));
+    var _ = future.whenComplete((value, error) -> tracked.remove(key));
     return future;
   }
 
@@ -40,7 +40,7 @@ public final class PendingFutures {
     var promise = new CompletableFuture<T>();
     var key = new Object();
     open.put(key, promise);
-    var unused = promise.whenComplete((value, error) -> open.remove(key));
+    var _ = promise.whenComplete((value, error) -> open.remove(key));
     if (ended) {
       promise.completeExceptionally(new UnavailableException("the lock client is closed"));
     }

@@ -349,7 +349,7 @@ public final class Session implements Supervisor.Client {
   public SessionLease createLease(LeasedKey key) {
     var begun = new SessionLease(this, key);
     leases.add(begun);
-    var unused = begun.removed().thenAccept(alive -> leases.remove(begun));
+    var _ = begun.removed().thenAccept(alive -> leases.remove(begun));
     begun.create();
     return begun;
   }
@@ -404,7 +404,7 @@ public final class Session implements Supervisor.Client {
                 leasesEnded.complete(null);
               }
             });
-    var unused = leasesEnded.thenRun(timer::cancel);
+    var _ = leasesEnded.thenRun(timer::cancel);
   }
 
   /** Sends a request and handles the reply in the mailbox. */
@@ -465,7 +465,7 @@ public final class Session implements Supervisor.Client {
     }
     // The caller has a future of its own, so that only the end of the work ends the reservation.
     var result = futures.track(new CompletableFuture<T>());
-    var unused =
+    var _ =
         done.whenComplete((value, error) -> {
           calls.unreserve();
           runOutside(

@@ -394,7 +394,7 @@ public final class SessionLease {
       return;
     }
     // Renews at once if the wall clock has stepped.
-    var unused = validity.remaining();
+    var _ = validity.remaining();
     renewal().checkTimer();
     if (!atRisk && renewal().isAutomatic() && validity.nanosLeft() <= atRiskNanos()) {
       watchDeadline();

@@ -84,7 +84,7 @@ final class SessionRequests {
     } catch (RuntimeException refused) {
       answer = CompletableFuture.failedStage(refused);
     }
-    var unused =
+    var _ =
         answer.whenComplete((value, error) -> {
           try {
             lane.execute(

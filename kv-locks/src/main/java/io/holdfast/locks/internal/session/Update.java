@@ -82,7 +82,7 @@ public final class Update<S, T extends @Nullable Object> {
   }
 
   private void begin(FairLimiter.Permit permit) {
-    var unused = result.whenComplete((value, error) -> session.run(permit::release));
+    var _ = result.whenComplete((value, error) -> session.run(permit::release));
     // Only closing the client completes it this early.
     if (!result.isDone()) {
       began = session.clock.nanos();
@@ -129,7 +129,7 @@ public final class Update<S, T extends @Nullable Object> {
     }
     CompletableFuture<Void> due = session.futures.create();
     session.after(delay, () -> due.complete(null));
-    var unused = due.whenComplete((nothing, closed) -> session.run(this::refresh));
+    var _ = due.whenComplete((nothing, closed) -> session.run(this::refresh));
   }
 
   private void failed(Throwable error) {

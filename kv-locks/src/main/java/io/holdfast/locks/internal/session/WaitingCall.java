@@ -84,7 +84,7 @@ public abstract class WaitingCall<T> {
                   + " retry later or limit concurrency"));
     }
     // First, so that a restart cancels the call even if its submission fails half way.
-    var unused = session.futures.track(result).whenComplete((value, error) -> onResult());
+    var _ = session.futures.track(result).whenComplete((value, error) -> onResult());
     mailbox.execute(this::register);
     return result;
   }

@@ -119,7 +119,7 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
     // The release runs on another thread, which has none of the caller's transactions.
     writer.deferred().offerToCaller();
     var downgraded = new CompletableFuture<Hold>();
-    var unused =
+    var _ =
         readUnder(writer, registry.session().options.leaseTtl(), reader -> reader)
             .start()
             .whenComplete((reader, error) -> {
@@ -134,7 +134,7 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
 
   /** Continues even if the store rejects the release, which is retried in the background. */
   private static void release(Hold writer, Runnable then) {
-    var unused = writer.releaseAsync().whenComplete((outcome, refusal) -> then.run());
+    var _ = writer.releaseAsync().whenComplete((outcome, refusal) -> then.run());
   }
 
   private static void give(Hold reader, CompletableFuture<Hold> downgraded) {

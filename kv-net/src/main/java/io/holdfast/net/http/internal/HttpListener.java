@@ -118,7 +118,7 @@ public final class HttpListener implements AutoCloseable {
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
       if (tls != null) {
         if (tooMany) {
-          var unused = channel.close(); // A refusal would cost a handshake.
+          var _ = channel.close(); // A refusal would cost a handshake.
           return;
         }
         channel.pipeline().addLast(tls.get().handler(channel.alloc(), ImmediateExecutor.INSTANCE));

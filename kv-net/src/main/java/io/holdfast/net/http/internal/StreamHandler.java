@@ -64,7 +64,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       if (exchange == null) {
-        var unused = ctx.close();
+        var _ = ctx.close();
       } else {
         exchange.inputClosed(
             service.error(
@@ -128,6 +128,6 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
     if (!(cause instanceof IOException)) {
       log.error("Closed an HTTP connection after an unexpected error", cause);
     }
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

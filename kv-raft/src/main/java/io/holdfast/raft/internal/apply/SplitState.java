@@ -43,7 +43,7 @@ final class SplitState {
     if (!running.compareAndSet(false, true)) {
       return;
     }
-    var unused =
+    var _ =
         oneRelease
             .apply(voters)
             .thenCompose(same ->
@@ -106,7 +106,7 @@ final class SplitState {
 
     @Override
     public void lost(String reason) {
-      var unused = send();
+      var _ = send();
     }
   }
 }

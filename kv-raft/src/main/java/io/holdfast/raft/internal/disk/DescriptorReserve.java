@@ -66,7 +66,7 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
 
   @Override
   public void createFolder(Path folder) throws IOException {
-    var unused =
+    var _ =
         insist(() -> {
           super.createFolder(folder);
           return folder;
@@ -76,7 +76,7 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
 
   @Override
   public void syncFolder(Path folder) throws IOException {
-    var unused =
+    var _ =
         insist(() -> {
           super.syncFolder(folder);
           return folder;
@@ -87,11 +87,11 @@ public final class DescriptorReserve extends ForwardingDisk implements AutoClose
   @Override
   protected DiskFile around(Path path, DiskFile file) {
     return new ForwardingFile(file) {
-      /** A read opens the file again after an interrupt. */
+      // A read opens the file again after an interrupt.
       @Override
       public void read(ByteBuffer into, long position) throws IOException {
         int start = into.position();
-        var unused =
+        var _ =
             insist(() -> {
               super.read(into.position(start), position);
               return into;

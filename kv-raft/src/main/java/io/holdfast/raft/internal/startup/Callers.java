@@ -47,7 +47,7 @@ final class Callers implements Belonging {
           address.getAddress().isAnyLocalAddress()
               ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort())
               : address;
-      var unused = FirstInquiry.send(link, own).join();
+      var _ = FirstInquiry.send(link, own).join();
       Thread.sleep(LISTEN.toMillis());
     } finally {
       link.close();
@@ -80,7 +80,7 @@ final class Callers implements Belonging {
   public String answer(String inquiry) {
     PeerView view = PeerView.inInquiry(inquiry);
     if (view != null) {
-      var unused = views.offer(view);
+      var _ = views.offer(view);
     }
     return "";
   }

@@ -46,7 +46,7 @@ public final class JRaftProtobuf {
     private static final byte[] MESSAGE = {8, 1, 16, 1};
 
     static void parse() throws IOException {
-      var unused = RaftOutter.SnapshotMeta.parseFrom(MESSAGE);
+      var _ = RaftOutter.SnapshotMeta.parseFrom(MESSAGE);
     }
   }
 }

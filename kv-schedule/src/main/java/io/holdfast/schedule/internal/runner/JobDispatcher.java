@@ -42,6 +42,7 @@ public final class JobDispatcher implements TermListener {
     mailbox.run(() -> lead(term));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void lead(Leadership term) {
     if (leading != term) {
       stop();
@@ -60,6 +61,7 @@ public final class JobDispatcher implements TermListener {
    * Stops the jobs without waiting. A runner never starts a run while its previous one is active.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void onRevoked(Leadership term, Revocation reason) {
     mailbox.run(() -> {
       if (leading == term) {

@@ -127,7 +127,7 @@ final class JobRegistrar {
   private <T> void await(CompletionStage<T> request, Consumer<T> onValue) {
     long number = ++requests;
     resumeNanos = nanos() + Supervisor.REPLY_TIMEOUT.toNanos();
-    var unused =
+    var _ =
         request.whenComplete((value, error) ->
             mailbox.execute(() -> {
               if (number != requests) {

@@ -55,7 +55,7 @@ public final class JobRunners {
 
   public void add(JobSpec job) {
     // The caller sees a registry's refusal. An earlier removal may still delete these meters.
-    var unused = listener(job);
+    var _ = listener(job);
     Instant now = options.scheduler().clock().wallTime();
     mailbox.execute(() -> {
       JobRunner present = runners.get(job.name());
@@ -131,7 +131,7 @@ public final class JobRunners {
     mailbox.run(() -> {
       var each =
           List.copyOf(runners.values()).stream().map(step).toArray(CompletableFuture<?>[]::new);
-      var unused = CompletableFuture.allOf(each).thenRun(() -> done.complete(null));
+      var _ = CompletableFuture.allOf(each).thenRun(() -> done.complete(null));
     });
     return done;
   }

@@ -45,7 +45,7 @@ final class Arrivals {
     var window = new Window(ramp, length);
     var free = new Semaphore(concurrency);
     while (free.tryAcquire(window.nanosLeft(), TimeUnit.NANOSECONDS) && window.nanosLeft() > 0) {
-      var unused = call(window::count).whenComplete((done, error) -> free.release());
+      var _ = call(window::count).whenComplete((done, error) -> free.release());
     }
     return window.rate();
   }
@@ -62,7 +62,7 @@ final class Arrivals {
       if (started < (System.nanoTime() - start) * perSecond / 1e9) {
         started++;
         offered.count();
-        var unused = call(successful::count);
+        var _ = call(successful::count);
       } else {
         LockSupport.parkNanos(TICK_NANOS);
       }
@@ -80,7 +80,7 @@ final class Arrivals {
         return Optional.empty();
       }
       var ended = new Semaphore(0);
-      var unused = call(() -> succeeded.set(true)).whenComplete((done, error) -> ended.release());
+      var _ = call(() -> succeeded.set(true)).whenComplete((done, error) -> ended.release());
       if (ended.tryAcquire(left, TimeUnit.NANOSECONDS) && !succeeded.get()) {
         TimeUnit.MILLISECONDS.sleep(10);
       }

@@ -64,7 +64,7 @@ public final class OverloadLoad implements Load {
   public void warmUp(Duration length) throws InterruptedException {
     try {
       var arrivals = connect();
-      var unused = arrivals.closedLoop(row.callers(), Duration.ZERO, length);
+      var _ = arrivals.closedLoop(row.callers(), Duration.ZERO, length);
       arrivals.drain(MAX_RECOVERY);
     } finally {
       close();
@@ -165,7 +165,7 @@ public final class OverloadLoad implements Load {
     open.add(client);
     holders.add(client);
     // Closing the client ends the hold.
-    var unused = client.block(prefix + "-held-" + holders.size(), SETUP_TIMEOUT);
+    var _ = client.block(prefix + "-held-" + holders.size(), SETUP_TIMEOUT);
     return client;
   }
 

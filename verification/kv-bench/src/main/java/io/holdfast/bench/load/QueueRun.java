@@ -76,7 +76,7 @@ final class QueueRun {
     progress.accept("enqueuing " + waiters + " waiters");
     for (int i = 0; i < waiters; i++) {
       checkDeadline("enqueuing");
-      var unused =
+      var _ =
           clients
               .get(i % clients.size())
               .enqueue(name, timeout, this::granted)

@@ -97,7 +97,7 @@ public final class ProcessUsage {
         return List.of();
       }
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private static OptionalLong contextSwitches(Path thread) {

@@ -51,7 +51,7 @@ final class Operator {
    */
   Result run(String command, String... accepted) throws Exception {
     if (random.nextBoolean()) {
-      var unused = attempt(command, Duration.ofMillis(300 + random.nextInt(1_500)));
+      var _ = attempt(command, Duration.ofMillis(300 + random.nextInt(1_500)));
     }
     long end = System.nanoTime() + LONG.toNanos();
     while (true) {

@@ -128,7 +128,7 @@ class AvailabilityIT {
       var watcher =
           new MixWatcher("watcher", List.of(cluster.url(follower), cluster.url(leader)), "W");
       try {
-        var unused = LinkFaults.isolate(cluster.net(), follower, true);
+        var _ = LinkFaults.isolate(cluster.net(), follower, true);
         long start = System.nanoTime();
 
         assertTrue(watcher.awaitRevision(JnatsCalls.bucket(writer, "W").put("k", "v")));

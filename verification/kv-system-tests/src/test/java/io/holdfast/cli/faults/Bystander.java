@@ -39,7 +39,7 @@ final class Bystander implements AutoCloseable {
     this.urls = urls;
     try {
       writes = connect().openOrCreateBucket(BucketConfig.of(BUCKET));
-      var unused =
+      var _ =
           connect()
               .bucket(BUCKET)
               .watch(WatchOptions.all(), entry -> watched.set(entry.revision()));

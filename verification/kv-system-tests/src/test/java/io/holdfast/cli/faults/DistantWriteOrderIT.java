@@ -45,7 +45,7 @@ class DistantWriteOrderIT {
     void call() {
       if (writes.size() < MAX_PENDING || writes.get(writes.size() - MAX_PENDING).isDone()) {
         writes.add(bucket.putAsync("key", Bytes.EMPTY).toCompletableFuture());
-        var unused = bucket.getAsync("key");
+        var _ = bucket.getAsync("key");
       }
     }
   }
@@ -60,7 +60,7 @@ class DistantWriteOrderIT {
   void shouldApplyEachWriteOnceAndInOrder() throws Exception {
     try (var cluster = FaultCluster.start(directory, Overlaps.JVM_OPTION)) {
       cluster.net().distance(20);
-      var unused =
+      var _ =
           arrivals.scheduleWithFixedDelay(
               () -> clients.forEach(Client::call), 0, 10, TimeUnit.MILLISECONDS);
 

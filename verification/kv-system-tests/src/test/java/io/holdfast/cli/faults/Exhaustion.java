@@ -55,7 +55,7 @@ final class Exhaustion {
             volumes.shrink(node);
             volumes.fill(node, inodes);
             if (greedy) {
-              var unused =
+              var _ =
                   otherWriter.scheduleWithFixedDelay(
                       () -> volumes.fill(node, inodes), 0, 2, TimeUnit.MILLISECONDS);
             }

@@ -109,12 +109,12 @@ final class FaultCluster implements AutoCloseable {
       int node = each;
       starts.add(() -> start(node, List.of(), more));
     }
-    var unused = Together.all(starts);
+    var _ = Together.all(starts);
   }
 
   /** Starts a node that is down, with these variables, each as {@code NAME=VALUE}. */
   void start(int node, String... environment) throws IOException {
-    var unused = start(node, List.of(environment));
+    var _ = start(node, List.of(environment));
   }
 
   private ServerProcess start(int node, List<String> environment, String... more)
@@ -200,7 +200,7 @@ final class FaultCluster implements AutoCloseable {
                     hasRole(status, node, Role.values())
                         ? cluster.remove("n" + node).thenApply(done -> true)
                         : CompletableFuture.completedFuture(true));
-    var unused = insist(at, "removing n" + node, removal);
+    var _ = insist(at, "removing n" + node, removal);
     await(
         at,
         "n" + node + " to leave",
@@ -232,7 +232,7 @@ final class FaultCluster implements AutoCloseable {
           if (hasRole(status, node, Role.LEADER)) {
             return true;
           }
-          var unused = ask(node, cluster -> cluster.transfer("n" + node));
+          var _ = ask(node, cluster -> cluster.transfer("n" + node));
           return false;
         });
   }
@@ -245,7 +245,7 @@ final class FaultCluster implements AutoCloseable {
 
   /** Waits for up to a minute until the status at a node meets an expectation. */
   void await(int at, String what, Expectation expected) throws IOException, InterruptedException {
-    var unused =
+    var _ =
         Insist.on(
             "waiting for " + what,
             () -> {

@@ -101,7 +101,7 @@ class FaultMixIT {
   /** Applies a timeout that depends on the configured duration, which an annotation cannot do. */
   private static <T> T interruptedAfter(Duration bound, Callable<T> step) throws Exception {
     var patience = new CompletableFuture<Void>();
-    var unused =
+    var _ =
         patience
             .completeOnTimeout(null, bound.toSeconds(), TimeUnit.SECONDS)
             .thenRun(Thread.currentThread()::interrupt);

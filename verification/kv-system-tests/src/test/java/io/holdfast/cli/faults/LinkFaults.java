@@ -49,7 +49,7 @@ final class LinkFaults {
 
   static Injected deadAddress(FaultNet net, int node) {
     net.clientLink(node).hold();
-    var unused = dropClients(net);
+    var _ = dropClients(net);
     return isolate(net, node, true);
   }
 

@@ -74,7 +74,7 @@ final class LoadFaults implements Injected {
       Connection plain = load.connectJnats(cluster, follower);
       load.repeat(() -> {
         for (int i = 0; i < 20; i++) {
-          var unused =
+          var _ =
               mutex
                   .acquireAsync(Duration.ofMillis(500))
                   .thenCompose(Hold::releaseAsync)

@@ -79,7 +79,7 @@ final class MembershipFaults {
     cluster.start(node);
     Connection connection = JnatsCalls.connect(List.of(cluster.url(node)));
     try {
-      var unused =
+      var _ =
           Insist.on("reading at n" + node, () -> connection.keyValueManagement().getBucketNames());
     } finally {
       connection.close();
@@ -100,7 +100,7 @@ final class MembershipFaults {
               });
       var value = new byte[VALUE_BYTES];
       for (int i = 0; i < VALUES; i++) {
-        var unused = Insist.on("filling the log", () -> bucket.put("k", value));
+        var _ = Insist.on("filling the log", () -> bucket.put("k", value));
       }
     } finally {
       connection.close();

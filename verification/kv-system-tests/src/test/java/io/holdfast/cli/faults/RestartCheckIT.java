@@ -70,7 +70,7 @@ class RestartCheckIT {
     for (int node : List.of(1, 2, 3)) {
       starts.add(() -> start(node));
     }
-    var unused = Together.all(starts);
+    var _ = Together.all(starts);
     awaitCheck(1);
     assertEquals(0, run(1, "kv add orders --timeout 30s").exitCode());
 
@@ -129,7 +129,7 @@ class RestartCheckIT {
         assertEquals(0, put.exitCode(), what + ", without n" + node + ": " + put);
       }
     }
-    var unused = start(node);
+    var _ = start(node);
     awaitCheck(node);
   }
 

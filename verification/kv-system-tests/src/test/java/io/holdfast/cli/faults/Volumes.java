@@ -62,8 +62,10 @@ final class Volumes implements AutoCloseable {
   /** Takes all free inodes or blocks. */
   void fill(int node, boolean inodes) {
     try {
-      while (inodes) {
-        Files.createFile(other(node).resolve("empty" + names.incrementAndGet()));
+      if (inodes) {
+        while (true) {
+          Files.createFile(other(node).resolve("empty" + names.incrementAndGet()));
+        }
       }
       try (var out =
           Files.newOutputStream(

@@ -44,7 +44,7 @@ final class WriteProbe implements AutoCloseable {
           longestNanos.accumulateAndGet(System.nanoTime() - last.get(), Math::max);
           bucket.putAsync("key", Bytes.EMPTY).thenRun(() -> last.set(System.nanoTime()));
         };
-    var unused = timer.scheduleWithFixedDelay(write, 0, 50, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(write, 0, 50, TimeUnit.MILLISECONDS);
   }
 
   /** A steady writer fills the queues in front of a blocked disk. It ends with the timer. */
@@ -52,7 +52,7 @@ final class WriteProbe implements AutoCloseable {
     bucket
         .putAsync("steady", Bytes.EMPTY)
         .whenComplete((revision, failure) -> {
-          var unused =
+          var _ =
               timer.schedule(
                   () -> keepWriting(bucket), failure == null ? 0 : 100, TimeUnit.MILLISECONDS);
         });

@@ -384,7 +384,7 @@ public interface WatchesContract extends StoreAccess {
 
   private HeardWatch watch(WatchOptions options) {
     var heard = new HeardWatch();
-    var unused = bucket().watch(options, heard); // It ends when the store closes.
+    var _ = bucket().watch(options, heard); // It ends when the store closes.
     return heard;
   }
 

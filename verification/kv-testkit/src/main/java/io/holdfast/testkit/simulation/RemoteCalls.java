@@ -144,7 +144,7 @@ final class RemoteCalls {
         return;
       }
       trace.add("server", () -> client.name() + "'s " + what.get() + " arrives");
-      var unused = request.on(session.get(), id).whenComplete(replying::with);
+      var _ = request.on(session.get(), id).whenComplete(replying::with);
     }
 
     private void reply(@Nullable T value, @Nullable Throwable error) {

@@ -102,9 +102,7 @@ public final class SimulatedServer {
 
   /** The server's end of the connection of {@code client}; empty while it is down. */
   Optional<ServerSession> session(String client) {
-    return up
-        ? Optional.of(sessions.computeIfAbsent(client, unused -> connect()))
-        : Optional.empty();
+    return up ? Optional.of(sessions.computeIfAbsent(client, _ -> connect())) : Optional.empty();
   }
 
   Capabilities capabilities() {

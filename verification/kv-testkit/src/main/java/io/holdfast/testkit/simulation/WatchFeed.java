@@ -67,7 +67,7 @@ final class WatchFeed implements WatchListener {
       return;
     }
     session.get().onEnd(this::cut);
-    var unused =
+    var _ =
         session
             .get()
             .onBucket(

@@ -45,7 +45,7 @@ abstract class OperandStack extends MethodVisitor {
   }
 
   private void compute(int operands, int results) {
-    var unused = pop(operands);
+    var _ = pop(operands);
     push(UNKNOWN, results);
   }
 

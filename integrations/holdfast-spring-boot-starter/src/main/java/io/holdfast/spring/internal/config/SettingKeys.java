@@ -43,7 +43,7 @@ final class SettingKeys {
 
   boolean anyUnder(ConfigurationPropertyName prefix) {
     return prefixes.computeIfAbsent(
-        prefix, unused -> names.obtain().stream().anyMatch(prefix::isAncestorOf));
+        prefix, _ -> names.obtain().stream().anyMatch(prefix::isAncestorOf));
   }
 
   /** Returns the first key that is a spelling of {@code name}, or null. */

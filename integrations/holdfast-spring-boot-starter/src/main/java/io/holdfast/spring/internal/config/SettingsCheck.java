@@ -114,7 +114,7 @@ final class SettingsCheck {
   /** Returns the names that the placeholders in a bean's values refer to. */
   Set<String> placeholders(BucketImport imported, Settings values, Target target) {
     var names = new TreeSet<String>();
-    var unused = problems(imported, values, List.of(target), names::add);
+    var _ = problems(imported, values, List.of(target), names::add);
     return names;
   }
 
@@ -181,7 +181,7 @@ final class SettingsCheck {
   private boolean isLikeItsCopy(Target target) {
     return likeCopy.computeIfAbsent(
         target,
-        unused ->
+        _ ->
             OwnValidator.isLike(
                 context.getBeanFactory().getBean(target.bean), freshInstance(target)));
   }
@@ -194,7 +194,7 @@ final class SettingsCheck {
   /** Returns the environment's values that a new instance would read. */
   Map<ConfigurationPropertyName, Object> boundValues(Target target) {
     var values = new LinkedHashMap<ConfigurationPropertyName, Object>();
-    var unused = freshInstance(target, each -> values.put(each.getName(), each.getValue()));
+    var _ = freshInstance(target, each -> values.put(each.getName(), each.getValue()));
     return values;
   }
 

@@ -197,7 +197,7 @@ public final class Call {
           // A rejected release is retried until the lease ends, and does not undo the work.
           Futures.whenDone(grant().exitAsync(), () -> Futures.settle(result, value, failure));
         };
-    var unused = certain.thenCompose(known -> ending).whenComplete(exit);
+    var _ = certain.thenCompose(known -> ending).whenComplete(exit);
     return result;
   }
 

@@ -70,6 +70,7 @@ final class CycleProxies
 
   /** Some libraries initialize objects without a name. */
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public Object postProcessAfterInitialization(Object bean, @Nullable String name) {
     Exposed exposed = name == null ? null : inCreation.get(name);
     return exposed != null && exposed.target == bean ? exposed.proxy : bean;
@@ -78,6 +79,7 @@ final class CycleProxies
   /** Spring refuses a cycle unless the last post-processor returns the target. */
   private final class RestoreTarget implements BeanPostProcessor {
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public Object postProcessAfterInitialization(Object bean, @Nullable String name) {
       Exposed exposed = name == null ? null : inCreation.remove(name);
       return exposed != null && exposed.proxy == bean ? exposed.target : bean;

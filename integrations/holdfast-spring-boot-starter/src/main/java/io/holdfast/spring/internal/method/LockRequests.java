@@ -83,7 +83,7 @@ final class LockRequests {
     Observation wait = observe(declared);
     var granted = new CompletableFuture<Grant>();
     Futures.whenDone(granted, () -> request.cancel(false));
-    var unused =
+    var _ =
         request.whenComplete((hold, error) -> {
           if (error != null) {
             failed(wait, Waiting.causeOf(error)).stop();

@@ -83,7 +83,7 @@ final class MissedRuns {
       for (var method : dueMethods().entrySet()) {
         List<Runnable> tasks = periodic(springs, method.getValue());
         if (!tasks.isEmpty()) {
-          var unused = scheduler.schedule(new Repeat(method.getKey(), tasks), Instant.now());
+          var _ = scheduler.schedule(new Repeat(method.getKey(), tasks), Instant.now());
         }
       }
     } catch (TaskRejectedException closing) {

@@ -48,7 +48,7 @@ final class SkippedSchedules {
         && now - due >= 0
         && nextCheck.replace(name, due, now + CHECK_NANOS)
         && election instanceof MutexElection known) {
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(name)
               .thenCompose(known::leaderWithout)
               .thenAccept(found -> found.ifPresent(leader -> warn(name, leader.owner())));

@@ -57,6 +57,7 @@ record SavedTransaction(
   }
 
   /** Makes the transaction the current one again. */
+  @SuppressWarnings("ReferenceEquality")
   Mono<Void> resume() {
     synchronized (spring) {
       if (spring.getSynchronizations() == synchronizations) {

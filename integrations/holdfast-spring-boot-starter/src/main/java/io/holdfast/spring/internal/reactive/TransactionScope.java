@@ -90,7 +90,7 @@ final class TransactionScope {
       if (!scope.register()) {
         return Flux.error(cannotCommit());
       }
-      return source.transform(Operators.<T, T>lift((unused, actual) -> scope.new Relay<T>(actual)));
+      return source.transform(Operators.<T, T>lift((_, actual) -> scope.new Relay<T>(actual)));
     });
   }
 
@@ -189,7 +189,7 @@ final class TransactionScope {
     if (parent == null) {
       pipeline.cancel();
     }
-    var unused = stopSignal.tryEmitEmpty();
+    var _ = stopSignal.tryEmitEmpty();
     children.forEach(TransactionScope::stop);
     if (phase.get() == Phase.BEGINNING) {
       unlessEndedIn(INNER_GRACE).flatMap(late -> abandonBegin()).subscribe();
@@ -204,7 +204,7 @@ final class TransactionScope {
     if (parent != null) {
       parent.children.remove(this);
     }
-    var unused = ended.tryEmitEmpty();
+    var _ = ended.tryEmitEmpty();
   }
 
   /** Passes Spring's signals to the subscriber, and decides what its cancellation does. */

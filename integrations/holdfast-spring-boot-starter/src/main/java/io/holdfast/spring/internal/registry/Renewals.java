@@ -21,6 +21,7 @@ final class Renewals {
   }
 
   /** Remembers a hold until it ends. A thread that has lost its hold may call this late. */
+  @SuppressWarnings("ReferenceEquality")
   void add(Hold hold) {
     if (holds.get(hold.name()) == hold) {
       return;

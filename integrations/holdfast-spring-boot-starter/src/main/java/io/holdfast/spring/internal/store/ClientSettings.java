@@ -68,7 +68,7 @@ public final class ClientSettings {
     }
     if (!(store instanceof RemoteStore)) {
       // The store connects in the background. Until then, each call fails with the reason.
-      var unused =
+      var _ =
           store
               .bucketsAsync()
               .whenComplete((buckets, failure) -> {

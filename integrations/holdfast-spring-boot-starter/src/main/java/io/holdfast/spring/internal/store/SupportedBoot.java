@@ -16,7 +16,7 @@ public final class SupportedBoot implements Condition {
   public static void require() {
     try {
       // A class literal needs no reflection hint in a native image.
-      var unused = BeanFactoryInitializer.class.getName();
+      var _ = BeanFactoryInitializer.class.getName();
     } catch (NoClassDefFoundError missing) {
       throw tooOld();
     }

@@ -100,7 +100,7 @@ record JdbcSuspendedFence(TakenFence fence, Connection current, Grant grant) imp
       return false;
     }
     LockSearch search = search();
-    var unused = hasRow(holder().getConnection(), search.label());
+    var _ = hasRow(holder().getConnection(), search.label());
     return hasRow(current, search.query());
   }
 

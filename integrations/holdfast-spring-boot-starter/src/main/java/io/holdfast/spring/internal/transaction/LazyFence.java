@@ -63,6 +63,7 @@ final class LazyFence implements InvocationHandler {
   }
 
   /** Returns false if the connection is open, or if its first use would go unnoticed. */
+  @SuppressWarnings("ReferenceEquality")
   static boolean tryPostpone(
       ThreadTransaction transaction, ConnectionHolder holder, String lock, Runnable fence) {
     Connection connection = holder.getConnection();
@@ -100,6 +101,7 @@ final class LazyFence implements InvocationHandler {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("equals")) {
       return arguments[0] == proxy || arguments[0] == lazy;

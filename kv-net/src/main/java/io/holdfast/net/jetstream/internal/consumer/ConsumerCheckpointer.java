@@ -91,7 +91,7 @@ public final class ConsumerCheckpointer {
   }
 
   private void writeSoon() {
-    var unused = writer.schedule(this::write, DELAY.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = writer.schedule(this::write, DELAY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void write() {

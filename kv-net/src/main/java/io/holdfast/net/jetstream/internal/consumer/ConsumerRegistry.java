@@ -52,6 +52,7 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public boolean isRegistered(AbstractConsumer consumer) {
     return byName.get(id(consumer)) == consumer;
   }

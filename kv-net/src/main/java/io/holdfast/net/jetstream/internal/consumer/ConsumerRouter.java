@@ -107,7 +107,7 @@ public final class ConsumerRouter implements RequestService {
       }
       int bytes = Math.max(MIN_REQUEST_BYTES, message.size());
       if (attempt < MAX_ATTEMPTS && waiting.tryAcquire(bytes)) {
-        var unused =
+        var _ =
             loop.schedule(
                 () -> {
                   waiting.release(bytes);

@@ -71,7 +71,7 @@ public final class DurableConsumers {
     store.view().addBucketsListener(changed);
     reconcileSoon();
     if (cluster.link() != null) {
-      var unused =
+      var _ =
           executor.scheduleWithFixedDelay(
               () -> {
                 if (leading != cluster.isLeader()) {

@@ -92,7 +92,7 @@ final class DurablePosition implements ConsumerListener {
                 confirmations.remove().reply().send(Bytes.EMPTY);
               }
               if (!consumer.isClosed()) {
-                var unused =
+                var _ =
                     consumer
                         .executor()
                         .schedule(

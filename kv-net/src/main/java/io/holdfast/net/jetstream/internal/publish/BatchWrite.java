@@ -64,18 +64,14 @@ final class BatchWrite {
       throw unsupported("Nats-Expected-Last-Msg-Id");
     }
     boolean changed;
-    if (condition instanceof Condition.BucketAt) {
-      changed = !operations.isEmpty();
-    } else if (condition instanceof Condition.KeyAt at) {
-      changed = keys.contains(at.key());
-    } else if (condition instanceof Condition.KeyUntraced untraced) {
-      changed = keys.contains(untraced.key());
-    } else if (condition instanceof Condition.KeyAbsent absent) {
-      changed = keys.contains(absent.key());
-    } else if (condition instanceof Condition.NewestMatching matching) {
-      changed = keys.stream().anyMatch(key -> Subjects.matches(matching.filter(), key));
-    } else {
-      throw new IllegalStateException("unexpected condition in a publish: " + condition);
+    switch (condition) {
+      case Condition.BucketAt _ -> changed = !operations.isEmpty();
+      case Condition.KeyAt at -> changed = keys.contains(at.key());
+      case Condition.KeyUntraced untraced -> changed = keys.contains(untraced.key());
+      case Condition.KeyAbsent absent -> changed = keys.contains(absent.key());
+      case Condition.NewestMatching matching ->
+          changed = keys.stream().anyMatch(key -> Subjects.matches(matching.filter(), key));
+      default -> throw new IllegalStateException("unexpected condition in a publish: " + condition);
     }
     if (changed) {
       throw new ApiError(400, 10164, "wrong last sequence");

@@ -169,7 +169,7 @@ public final class StagedBatches {
   private void sweepLater() {
     if (!sweeping && !batches.isEmpty() && !timer.isShutdown()) {
       sweeping = true;
-      var unused = timer.schedule(this::sweep, IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(this::sweep, IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

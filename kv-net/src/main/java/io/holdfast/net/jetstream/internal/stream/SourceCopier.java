@@ -217,7 +217,7 @@ final class SourceCopier {
             ? ApiError.of(failure == null ? new IllegalStateException() : failure).description()
             : RefusalMapper.ofWrite(refusal, List.of()).description();
     if (!ended && !executor.isShutdown()) {
-      var unused = executor.schedule(this::wake, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = executor.schedule(this::wake, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -126,7 +126,7 @@ public final class StoreSurvey {
   private CompletableFuture<Void> ask(Endpoint endpoint) {
     JnatsConnection connection = connector.create(endpoint);
     var health = connection.open(new NoEvents(), SeenRevisions.NONE, false).toCompletableFuture();
-    var unused = ended.thenRun(connection::abort);
+    var _ = ended.thenRun(connection::abort);
     return health.thenAccept(found -> answers.add(new Answer(endpoint, found)));
   }
 

@@ -29,8 +29,7 @@ final class OrderedWrite extends PendingCall {
   void start() {
     order.execute(() -> order.add(this));
     // Through the mailbox, because a write can also finish while the order is sending.
-    var unused =
-        outcome().whenComplete((reply, failure) -> order.execute(() -> order.remove(this)));
+    var _ = outcome().whenComplete((reply, failure) -> order.execute(() -> order.remove(this)));
   }
 
   /** Does nothing, because the order sends all its writes again. */

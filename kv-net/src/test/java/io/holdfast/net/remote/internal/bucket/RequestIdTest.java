@@ -76,7 +76,7 @@ class RequestIdTest {
             new FakeTransport(),
             numbers,
             Duration.ofSeconds(5));
-    var unused = writes.write("B", Operation.Put.of("k", Bytes.wrap(new byte[bytes])), null);
+    var _ = writes.write("B", Operation.Put.of("k", Bytes.wrap(new byte[bytes])), null);
   }
 
   private MessageId.Request write() {

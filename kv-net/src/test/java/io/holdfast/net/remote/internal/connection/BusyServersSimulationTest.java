@@ -97,7 +97,7 @@ class BusyServersSimulationTest {
       Duration deadline = scheduler.elapsed().plus(SAFE);
 
       Service() {
-        var unused =
+        var _ =
             client
                 .pool
                 .start(StoreId.UNKNOWN)

@@ -85,7 +85,7 @@ class ConnectAttemptTest {
             .write(
                 "INFO {\"server_id\":\"s\",\"tls_required\":true}\r\n"
                     .getBytes(StandardCharsets.US_ASCII));
-        var unused = client.getInputStream().read();
+        var _ = client.getInputStream().read();
       } catch (IOException closed) {
         return;
       }

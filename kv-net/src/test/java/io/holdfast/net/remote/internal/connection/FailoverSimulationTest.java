@@ -324,7 +324,7 @@ class FailoverSimulationTest {
   void shouldResetASilentConnectionOnClose() {
     var world = new FailoverWorld(1, RemoteOptions.to("n1").build(), servers -> {});
     world.servers.forgetConnections();
-    var unused = world.client.requester.send(FailoverWorld.write(Call.Lane.NORMAL));
+    var _ = world.client.requester.send(FailoverWorld.write(Call.Lane.NORMAL));
     world.scheduler.advance(ofMillis(700));
 
     assertEquals(Optional.empty(), world.client.pool.close().join());

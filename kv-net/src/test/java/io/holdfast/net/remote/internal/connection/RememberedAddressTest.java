@@ -34,7 +34,7 @@ class RememberedAddressTest {
     servers.advertised = List.of();
     servers.lookUp = () -> CompletableFuture.completedFuture(List.of(addresses));
     var client = new SimulatedClient(options, servers, scheduler, random);
-    var unused = client.pool.start(StoreId.UNKNOWN);
+    var _ = client.pool.start(StoreId.UNKNOWN);
     scheduler.advance(Duration.ofSeconds(5));
     return client;
   }

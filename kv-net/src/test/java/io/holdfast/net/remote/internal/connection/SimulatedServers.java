@@ -341,7 +341,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
         if (other.equals(leader) && !other.equals(host)) {
           time = enqueue(other, 4);
         } else if (!other.equals(host)) {
-          var unused = enqueue(other, 2);
+          var _ = enqueue(other, 2);
         }
       }
       return time;

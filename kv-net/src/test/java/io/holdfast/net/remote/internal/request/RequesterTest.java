@@ -161,7 +161,7 @@ class RequesterTest {
           }
           return new Transport.Outgoing("$HOLDFAST.API.GET.b", Bytes.EMPTY);
         };
-    var unused = requester.send(new Call("read it", Lane.NORMAL, Effect.READ, switching));
+    var _ = requester.send(new Call("read it", Lane.NORMAL, Effect.READ, switching));
     scheduler.advance(Duration.ZERO);
 
     assertEquals(2, link.sent.size());
@@ -562,7 +562,7 @@ class RequesterTest {
   void shouldNotRetryARejectedWriteAfterANewerWriteToTheSameKey() {
     var overtaken = put(1, "a");
     var other = put(2, "b");
-    var unused = put(3, "a");
+    var _ = put(3, "a");
 
     link.answer(0, BUSY);
     link.answer(1, BUSY);

@@ -23,7 +23,7 @@ final class ApplyWaits {
   CompletableFuture<Void> await(long index) {
     var wait = new Wait(index, new CompletableFuture<>());
     waits.add(wait);
-    var unused = wait.done().whenComplete((done, failure) -> waits.remove(wait));
+    var _ = wait.done().whenComplete((done, failure) -> waits.remove(wait));
     if (isApplied(index)) {
       wait.done().complete(null);
     }

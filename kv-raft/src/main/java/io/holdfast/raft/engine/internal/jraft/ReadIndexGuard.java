@@ -79,7 +79,7 @@ public record ReadIndexGuard(Node node, VoteFile vote) {
   /** Returns false if no thread is available for {@code task}. */
   boolean inPool(Runnable task) {
     try {
-      var unused = ThreadPoolsFactory.runInThread(node.getGroupId(), task);
+      var _ = ThreadPoolsFactory.runInThread(node.getGroupId(), task);
       return true;
     } catch (RejectedExecutionException noThread) {
       return false;

@@ -176,7 +176,7 @@ public final class ReadRounds {
       readers.confirmed();
       return;
     }
-    var unused =
+    var _ =
         waits
             .await(index)
             .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

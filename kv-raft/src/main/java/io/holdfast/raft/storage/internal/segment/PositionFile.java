@@ -60,7 +60,7 @@ public final class PositionFile {
   /** Checks the file's checksum, if it exists. */
   void verify() {
     if (file.exists()) {
-      var unused = file.read();
+      var _ = file.read();
     }
   }
 

@@ -76,7 +76,7 @@ class ProposalTermTest {
               }
             });
     var group = ConsensusGroup.open(settings, storage, peers, Runnable::run, replica);
-    var unused =
+    var _ =
         peers.ask(
             TimeoutNowRequest.newBuilder()
                 .setGroupId(name)

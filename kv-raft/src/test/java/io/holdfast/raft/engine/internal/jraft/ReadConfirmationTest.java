@@ -226,7 +226,7 @@ class ReadConfirmationTest {
   private void lead(int voters) throws Exception {
     open(voters);
     var request = TimeoutNowRequest.newBuilder().setGroupId(name).setTerm(0);
-    var unused = peers.ask(request.setServerId(id(2)).setPeerId(id(1)).build());
+    var _ = peers.ask(request.setServerId(id(2)).setPeerId(id(1)).build());
     hasRole.get();
   }
 

@@ -87,7 +87,7 @@ class ReadIndexGuardTest {
     var barrier = new ReadBarrier(() -> false, guard::confirm);
 
     synchronized (monitor) {
-      var unused = barrier.await();
+      var _ = barrier.await();
     }
 
     rounds.take().run(Status.OK());

@@ -58,7 +58,7 @@ final class ScriptedPeers implements PeerLink {
   }
 
   private static void reply(InvokeCallback callback, Message reply) {
-    var unused = CompletableFuture.runAsync(() -> callback.complete(reply, null));
+    var _ = CompletableFuture.runAsync(() -> callback.complete(reply, null));
   }
 
   @Override

@@ -303,7 +303,7 @@ public record ConsumerConfig(
         keys.add(key);
       }
     }
-    return keys;
+    return List.copyOf(keys);
   }
 
   /** An invalid filter, such as an overlong one, cannot match any key. */

@@ -29,12 +29,14 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
+          java-version: 25
+      - run: ./mvnw --version && dirname ~/.m2/wrapper/dists/*/*/bin/mvn >>"$GITHUB_PATH"
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.15"
       - uses: actions/setup-go@v5
         with:
           go-version: stable
@@ -47,7 +49,7 @@ jobs:
           key: ${{ inputs.part }}-${{ hashFiles('**/pom.xml', '.ci/releases') }}
           restore-keys: ${{ inputs.part }}-
       # The scripts look in $HOME for the libraries that Maven keeps in the account's home directory.
-      - run: HOME=/root JAVA_HOME_25="$JAVA_HOME_25_X64" .ci/${{ inputs.script }} ${{ inputs.part }}
+      - run: HOME=/root .ci/${{ inputs.script }} ${{ inputs.part }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

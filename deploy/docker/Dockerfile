@@ -1,5 +1,5 @@
 # In the unpacked distribution: docker build -f deploy/docker/Dockerfile -t holdfast:0.13.0 .
-FROM eclipse-temurin:17-jre-noble
+FROM eclipse-temurin:25-jre-noble
 
 WORKDIR /opt/holdfast
 COPY LICENSE ./

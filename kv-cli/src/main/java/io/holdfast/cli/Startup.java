@@ -12,7 +12,7 @@ import java.util.Locale;
  * Keeps libraries from loading what a command does not need, which dominates short commands.
  *
  * <p>Do not implement picocli's interfaces with lambdas. They have an old class file version, and
- * Java 17 then leaves them and all their implementations out of the class data sharing archive.
+ * the JVM then leaves them and all their implementations out of the class data sharing archive.
  */
 final class Startup {
   private Startup() {}

@@ -8,7 +8,6 @@ import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.CommandSeparator;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.Limits;
-import io.holdfast.cli.support.UserLocale;
 import io.holdfast.election.Candidacy;
 import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Elections;
@@ -86,7 +85,6 @@ public final class ElectCommand implements Callable<Integer> {
     Limits.checkNamed("NAME", name, "the election, such as scheduler");
     lease.check();
     CommandSeparator.check(spec.commandLine(), words);
-    UserLocale.checkPassable(words.subList(1, words.size()));
     // This command reports failed campaigns itself, without a stack trace.
     System.getProperties()
         .putIfAbsent("org.slf4j.simpleLogger.log.io.holdfast.election.internal.TermLoop", "error");

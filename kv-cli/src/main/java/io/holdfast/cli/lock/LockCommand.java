@@ -11,7 +11,6 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.cli.support.TerminalText;
-import io.holdfast.cli.support.UserLocale;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
@@ -155,7 +154,6 @@ public final class LockCommand implements Callable<Integer> {
     Limits.check("--lost-exit-code", lostExitCode, 1, MAX_STATUS);
     Limits.checkNamed("NAME", name(), "the lock, such as deploy");
     CommandSeparator.check(spec.commandLine(), words);
-    UserLocale.checkPassable(words.subList(1, words.size()));
   }
 
   private String name() {

@@ -42,18 +42,8 @@ public final class GuardedOutput extends OutputStream {
     var err = new GuardedOutput("stderr", System.err);
     installed = List.of(err, out);
     System.setOut(new PrintStream(new BufferedOutputStream(out), true, Charset.defaultCharset()));
-    System.setErr(new PrintStream(new BufferedOutputStream(err), true, errorCharset()));
+    System.setErr(new PrintStream(new BufferedOutputStream(err), true, System.err.charset()));
     HandOff.disable();
-  }
-
-  /** Returns the charset of standard error, which Java 17 does not reveal. */
-  public static Charset errorCharset() {
-    String property = Runtime.version().feature() < 19 ? "sun.stderr.encoding" : "stderr.encoding";
-    try {
-      return Charset.forName(System.getProperty(property));
-    } catch (IllegalArgumentException unsetOrUnknown) {
-      return Charset.defaultCharset();
-    }
   }
 
   /** Waits a limited time for queued output. A shutdown hook that prints must end with this. */

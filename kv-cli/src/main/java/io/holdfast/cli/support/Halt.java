@@ -39,7 +39,7 @@ public final class Halt {
   }
 
   public void with(String line) {
-    with((line + System.lineSeparator()).getBytes(GuardedOutput.errorCharset()));
+    with((line + System.lineSeparator()).getBytes(System.err.charset()));
   }
 
   private void with(byte[] line) {

@@ -7,17 +7,10 @@ import org.jspecify.annotations.Nullable;
 public final class Terminal {
   private Terminal() {}
 
-  /** Returns the console if it is a terminal. Since Java 22, a console can exist without one. */
+  /** Returns the console if it is a terminal. A console can exist without one. */
   @SuppressWarnings("SystemConsoleNull")
   public static @Nullable Console console() {
     Console console = System.console();
-    try {
-      return console != null
-              && Boolean.FALSE.equals(Console.class.getMethod("isTerminal").invoke(console))
-          ? null
-          : console;
-    } catch (ReflectiveOperationException before22) {
-      return console;
-    }
+    return console != null && console.isTerminal() ? console : null;
   }
 }

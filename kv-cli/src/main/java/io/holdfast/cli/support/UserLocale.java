@@ -1,13 +1,8 @@
 package io.holdfast.cli.support;
 
-import io.holdfast.kv.InvalidArgumentException;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -44,24 +39,6 @@ public final class UserLocale {
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Refuses a word that a child process would not receive as it was typed. Java 17 decodes
-   * arguments by the locale, but encodes them by {@code file.encoding}.
-   */
-  public static void checkPassable(List<String> words) {
-    if (Runtime.version().feature() > 17 || File.separatorChar != '/') {
-      return;
-    }
-    Charset typed = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-    Charset passed = Charset.defaultCharset();
-    if (!words.stream()
-        .allMatch(word -> Arrays.equals(word.getBytes(typed), word.getBytes(passed)))) {
-      throw new InvalidArgumentException(
-          "the command would get its %s arguments in %s: remove -Dfile.encoding from the JVM's options, or set LC_ALL to a locale with that encoding"
-              .formatted(typed, passed));
-    }
   }
 
   /** Tells a replacement character that the user typed from one that the decoder inserted. */

@@ -95,29 +95,15 @@ final class Model {
   }
 
   private static String bucketOf(Command command) {
-    switch (command) {
-      case Command.Write write -> {
-        return write.bucket();
-      }
-      case Command.Copy copy -> {
-        return copy.bucket();
-      }
-      case Command.UpdateBucket update -> {
-        return update.config().name();
-      }
-      case Command.DeleteBucket delete -> {
-        return delete.bucket();
-      }
-      case Command.RemoveRevision remove -> {
-        return remove.bucket();
-      }
-      case Command.Compact compact -> {
-        return compact.purge().bucket();
-      }
-      default -> {
-        return ((Command.PurgeEntries) command).bucket();
-      }
-    }
+    return switch (command) {
+      case Command.Write write -> write.bucket();
+      case Command.Copy copy -> copy.bucket();
+      case Command.UpdateBucket update -> update.config().name();
+      case Command.DeleteBucket delete -> delete.bucket();
+      case Command.RemoveRevision remove -> remove.bucket();
+      case Command.Compact compact -> compact.purge().bucket();
+      default -> ((Command.PurgeEntries) command).bucket();
+    };
   }
 
   long nextDeadline() {

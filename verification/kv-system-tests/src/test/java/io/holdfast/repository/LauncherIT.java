@@ -206,15 +206,11 @@ class LauncherIT {
   }
 
   @Test
-  void shouldPassAVersionSpecificOptionOnlyIfTheVersionIsKnown() throws Exception {
+  void shouldRefuseAnOlderJava() throws Exception {
     Files.writeString(target.resolve("kv-cli-1.2.3.jar"), "jar");
-    assertEquals(0, launch(Map.of(), "server").waitFor());
-    awaitArchive();
-    assertFalse(Files.readString(notes).contains("PerfDataSamplingInterval"));
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"21.0.1\"\n");
 
-    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
-    assertEquals(0, launch(Map.of(), "server").waitFor());
-    assertTrue(Files.readString(notes).contains("PerfDataSamplingInterval"));
+    assertEquals(7, launch(Map.of(), "server").waitFor());
   }
 
   @ParameterizedTest

@@ -239,7 +239,7 @@ class FenceTest {
     METHODS.transaction(() -> {
       var first = call.get();
       var second = call.get();
-      return CompletableFuture.allOf(first, second).join();
+      CompletableFuture.allOf(first, second).join();
     });
 
     assertEquals(2, Bank.balance("stages"));

@@ -1,6 +1,5 @@
 package io.holdfast.kv.internal.logging;
 
-import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -258,13 +257,8 @@ public final class LineWriter {
   }
 
   /** Takes nothing from the caller, whose application may be undeployed before the thread ends. */
-  @SuppressWarnings("removal") // Before Java 24, a thread keeps the loaders on its creator's stack.
   private Thread newThread(Runnable task) {
-    PrivilegedAction<Thread> creation = () -> new Thread(null, task, name, 0, false);
-    Thread created =
-        Runtime.version().feature() < 24
-            ? java.security.AccessController.doPrivileged(creation)
-            : creation.run();
+    var created = new Thread(null, task, name, 0, false);
     created.setDaemon(true);
     created.setContextClassLoader(null);
     return created;

@@ -93,7 +93,6 @@ final class DelayProxy implements AutoCloseable {
   private void deliver(BlockingQueue<Chunk> inTransit, Socket from, Socket to) {
     try {
       for (Chunk chunk = inTransit.take(); chunk.bytes.length > 0; chunk = inTransit.take()) {
-        // Thread.sleep rounds up to milliseconds on Java 17.
         while (chunk.dueNanos - System.nanoTime() > 0) {
           LockSupport.parkNanos(chunk.dueNanos - System.nanoTime());
         }

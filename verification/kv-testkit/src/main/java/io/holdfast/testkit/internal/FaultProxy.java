@@ -295,7 +295,6 @@ public final class FaultProxy implements AutoCloseable {
     long rate = direction.bytesPerSecond;
     long nanos = rate > 0 ? direction.reserve(TimeUnit.SECONDS.toNanos(length) / rate) : 0;
     long due = System.nanoTime() + nanos + TimeUnit.MILLISECONDS.toNanos(delayMillis);
-    // Thread.sleep rounds up to milliseconds on Java 17.
     while (due - System.nanoTime() > 0) {
       LockSupport.parkNanos(due - System.nanoTime());
     }

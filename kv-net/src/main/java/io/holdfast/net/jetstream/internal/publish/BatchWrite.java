@@ -63,16 +63,17 @@ final class BatchWrite {
     if (condition instanceof Condition.LastMessageId) {
       throw unsupported("Nats-Expected-Last-Msg-Id");
     }
-    boolean changed;
-    switch (condition) {
-      case Condition.BucketAt _ -> changed = !operations.isEmpty();
-      case Condition.KeyAt at -> changed = keys.contains(at.key());
-      case Condition.KeyUntraced untraced -> changed = keys.contains(untraced.key());
-      case Condition.KeyAbsent absent -> changed = keys.contains(absent.key());
-      case Condition.NewestMatching matching ->
-          changed = keys.stream().anyMatch(key -> Subjects.matches(matching.filter(), key));
-      default -> throw new IllegalStateException("unexpected condition in a publish: " + condition);
-    }
+    boolean changed =
+        switch (condition) {
+          case Condition.BucketAt _ -> !operations.isEmpty();
+          case Condition.KeyAt at -> keys.contains(at.key());
+          case Condition.KeyUntraced untraced -> keys.contains(untraced.key());
+          case Condition.KeyAbsent absent -> keys.contains(absent.key());
+          case Condition.NewestMatching matching ->
+              keys.stream().anyMatch(key -> Subjects.matches(matching.filter(), key));
+          default ->
+              throw new IllegalStateException("unexpected condition in a publish: " + condition);
+        };
     if (changed) {
       throw new ApiError(400, 10164, "wrong last sequence");
     }

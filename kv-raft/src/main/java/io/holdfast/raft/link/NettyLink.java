@@ -219,6 +219,10 @@ public final class NettyLink implements PeerLink {
 
   @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
   private static EventLoopGroup eventLoops(int count, DefaultThreadFactory threads, boolean epoll) {
-    return epoll ? new EpollEventLoopGroup(count, threads) : new NioEventLoopGroup(count, threads);
+    // With '?:', javac would record the common superclass, which Netty 4.1 lacks.
+    if (epoll) {
+      return new EpollEventLoopGroup(count, threads);
+    }
+    return new NioEventLoopGroup(count, threads);
   }
 }

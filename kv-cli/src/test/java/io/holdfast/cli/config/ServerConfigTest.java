@@ -156,6 +156,7 @@ class ServerConfigTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
         "port 70000 | 1: 'port' is '70000', expected a number from 0 to 65535",
         "~port: x | 2: 'port' is 'x', expected a number",

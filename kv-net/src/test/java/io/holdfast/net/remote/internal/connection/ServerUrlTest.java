@@ -33,21 +33,23 @@ class ServerUrlTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "http://127.0.0.1:4222, it begins with 'http://'",
-    "nats://127.0.0.1:99999, port '99999' is not a number from 1 to 65535",
-    "nats://127.0.0.1:0, port '0' is not",
-    "nats://127.0.0.1:, port '' is not",
-    "nats://h:port, port 'port' is not",
-    "nats://h:-1, port '-1' is not",
-    "nats://:4222, the host is missing",
-    "nats://, the host is missing",
-    "nats://a b:4222, 'a b' is not a valid host name",
-    "nats://::1:4222, brackets",
-    "nats://[::1:4222, is not a valid IPv6 address in brackets",
-    "nats://[::1]4222, '4222' follows the address",
-    "'nats://a:1,nats://b:1', more than one port",
-  })
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "http://127.0.0.1:4222, it begins with 'http://'",
+        "nats://127.0.0.1:99999, port '99999' is not a number from 1 to 65535",
+        "nats://127.0.0.1:0, port '0' is not",
+        "nats://127.0.0.1:, port '' is not",
+        "nats://h:port, port 'port' is not",
+        "nats://h:-1, port '-1' is not",
+        "nats://:4222, the host is missing",
+        "nats://, the host is missing",
+        "nats://a b:4222, 'a b' is not a valid host name",
+        "nats://::1:4222, brackets",
+        "nats://[::1:4222, is not a valid IPv6 address in brackets",
+        "nats://[::1]4222, '4222' follows the address",
+        "\"nats://a:1,nats://b:1\", more than one port",
+      })
   void shouldExplainAnInvalidUrlAndTheExpectedFormatInTheError(String text, String wrong) {
     var refusal = assertThrows(InvalidArgumentException.class, () -> ServerUrl.of(text));
 

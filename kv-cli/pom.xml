@@ -139,6 +139,17 @@
                     <include>lib/jackson-*.jar</include>
                     <include>lib/netty-*.jar</include>
                     <include>lib/protobuf-*.jar</include>
+                    <include>lib/caffeine-*.jar</include>
+                    <include>lib/commons-lang3-*.jar</include>
+                    <include>lib/jctools-core-*.jar</include>
+                    <include>lib/jnats-*.jar</include>
+                    <include>lib/jspecify-*.jar</include>
+                    <include>lib/metrics-core-*.jar</include>
+                    <include>lib/micrometer-*.jar</include>
+                    <include>lib/slf4j-*.jar</include>
+                    <include>lib/spring-security-crypto-*.jar</include>
+                    <include>lib/error_prone_annotations-*.jar</include>
+                    <include>lib/prometheus-*.jar</include>
                     <include>holdfast-*.tar.gz</include>
                     <include>licenses/**</include>
                   </includes>
@@ -149,6 +160,18 @@
                     <exclude>lib/netty-*-${netty.version}*.jar</exclude>
                     <exclude>lib/netty-tcnative-*-${tcnative.version}*.jar</exclude>
                     <exclude>lib/protobuf-*-${protobuf.version}.jar</exclude>
+                    <exclude>lib/caffeine-${caffeine.version}.jar</exclude>
+                    <exclude>lib/commons-lang3-${commons-lang3.version}.jar</exclude>
+                    <exclude>lib/jctools-core-${jctools.version}.jar</exclude>
+                    <exclude>lib/jnats-${jnats.version}.jar</exclude>
+                    <exclude>lib/jspecify-${jspecify.version}.jar</exclude>
+                    <exclude>lib/metrics-core-${metrics.version}.jar</exclude>
+                    <exclude>lib/micrometer-*-${micrometer.version}.jar</exclude>
+                    <exclude>lib/slf4j-*-${slf4j.version}.jar</exclude>
+                    <exclude>lib/spring-security-crypto-${bcrypt.version}.jar</exclude>
+                    <!-- Caffeine and Micrometer choose these. An outdated version here only causes a needless copy. -->
+                    <exclude>lib/error_prone_annotations-2.50.0.jar</exclude>
+                    <exclude>lib/prometheus-*-1.10.0.jar</exclude>
                   </excludes>
                 </fileset>
               </filesets>

@@ -52,7 +52,7 @@ enum CronField {
         first = value(parts.group(1));
         boolean range = parts.group(2) != null;
         last = range ? value(parts.group(2)) : stepped ? max : first;
-        if (this == DAY_OF_WEEK && first == 7 && (range ? !(unix && last == 7) : unix && stepped)) {
+        if (this == DAY_OF_WEEK && first == 7 && (range ? last != 7 : unix && stepped)) {
           first = 0;
         }
       }

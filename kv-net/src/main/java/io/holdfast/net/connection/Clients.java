@@ -136,12 +136,12 @@ public final class Clients {
 
   /**
    * Returns a task that sends an update if there has been one since this call. A client misses the
-   * updates during its handshake.
+   * updates during its handshake. Over TLS, jnats distrusts the greeting, and waits for an update.
    */
   Runnable catchUp(Client client) {
     List<String> initial = alternatives;
     return () -> {
-      if (lameDuck || !alternatives.equals(initial)) {
+      if (lameDuck || !alternatives.equals(initial) || client.connection().isEncrypted()) {
         sendInfoUpdate(client);
       }
     };

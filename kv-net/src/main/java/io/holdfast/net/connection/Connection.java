@@ -95,6 +95,10 @@ final class Connection implements Receiver, Backlogs.Reader {
     options = agreed;
   }
 
+  boolean isEncrypted() {
+    return channel.pipeline().get(SslHandler.class) != null;
+  }
+
   /** Returns whether the client has been sent its first {@code PONG}. Event loop only. */
   boolean isHandshakeCompleted() {
     return handshakeCompleted;

@@ -99,6 +99,19 @@ class TlsTest {
 
   @Test
   @Tag("W30")
+  void shouldRepeatInfoOverTlsAfterTheFirstPong() throws IOException {
+    try (var served = served(each -> each);
+        RawClient plain = served.raw()) {
+      RawClient client = plain.encrypted(client("")).connect();
+
+      assertEquals("", client.untilPong());
+      assertTrue(client.untilPong().startsWith("INFO {"));
+      assertEquals("", client.untilPong());
+    }
+  }
+
+  @Test
+  @Tag("W30")
   void shouldRejectAClientThatStaysInPlainText() throws IOException {
     try (var served = served(each -> each);
         RawClient client = served.raw()) {

@@ -1,6 +1,7 @@
 package io.holdfast.config.internal.binding;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +46,19 @@ public final class SecretKeys {
           "(?<![\\w.-])(?<!</)(?<!(?i:unexpected|unrecognized|illegal) (?=token))"
               + "([\\w.-]++)[\\\\\"'\\] \\t]*+[:=>]");
 
+  /** A name that is itself a value, as in Spring's XML and a container's environment. */
+  private static final Pattern PAIR =
+      Pattern.compile(
+          "(?i)(?<![\\w.-])(?:name|key)[\"']?+\\s*+[:=]\\s*+[\"']?+([\\w.-]++)[\"']?+[\\s,]++"
+              + "[\"']?+value[\"']?+\\s*+[:=]");
+
+  /** A command's option whose value is the next word. */
+  private static final Pattern OPTION =
+      Pattern.compile("(?<![\\w-])--([\\w-]++)[ \\t]++(?=[^\\s-])");
+
+  /** In each, the group is a name, and the value follows the match. */
+  private static final List<Pattern> NAMES = List.of(FIELD, PAIR, OPTION);
+
   /** A field's value: quoted, a structure, an element's text, or one word after its scheme. */
   private static final Pattern VALUE =
       Pattern.compile(
@@ -83,9 +97,8 @@ public final class SecretKeys {
   /** Tests a value for a private key, a URL with credentials or a field with a secret's name. */
   public static boolean containsSecret(String text) {
     return CREDENTIALS.matcher(text).find()
-        || FIELD
-            .matcher(text)
-            .results()
+        || NAMES.stream()
+            .flatMap(names -> names.matcher(text).results())
             .map(field -> field.group(1))
             .distinct()
             .anyMatch(SecretKeys::isSecret);
@@ -109,7 +122,11 @@ public final class SecretKeys {
     for (Matcher found = CREDENTIALS.matcher(message); found.find(); ) {
       hideGroups(found, hidden);
     }
-    Matcher field = FIELD.matcher(message);
+    NAMES.forEach(names -> hideValues(names.matcher(message), message, hidden));
+    return replace(message, hidden);
+  }
+
+  private static void hideValues(Matcher field, String message, BitSet hidden) {
     Matcher value = VALUE.matcher(message).useTransparentBounds(true);
     for (int at = 0; field.find(at); ) {
       at = field.end();
@@ -118,7 +135,6 @@ public final class SecretKeys {
         at = value.end();
       }
     }
-    return replace(message, hidden);
   }
 
   private static void hideGroups(Matcher found, BitSet hidden) {

@@ -68,6 +68,10 @@ class SecretKeysTest {
         "cannot use {\"apiKey\": \"a \\\" %s\"} in time",
         "cannot use <password>a %s</password> in time",
         "cannot use token: '%s' in time",
+        "cannot use <property name=\"password\" value=\"%s\"/> in time",
+        "cannot use - name: DB_PASSWORD\n  value: %s in time",
+        "cannot use {\"name\": \"API_KEY\", \"value\": \"%s\"} in time",
+        "cannot run mysql --password %s in time",
         "cannot use -----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY----- in time"
       })
   void shouldMaskOnlyTheSecretInAMessage(String form) {
@@ -86,6 +90,8 @@ class SecretKeysTest {
         "the Bearer token has expired",
         "404 from https://registry:8443/@scope/name",
         "duplicate key: 7",
+        "name: HOST\nvalue: db",
+        "mysql --password --host db",
         "max_tokens=512 is too small"
       })
   void shouldNotMaskAMessageWithoutSecrets(String message) {

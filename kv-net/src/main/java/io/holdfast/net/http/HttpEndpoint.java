@@ -26,6 +26,7 @@ public final class HttpEndpoint implements AutoCloseable {
   private final HttpListener listener;
   private final String scheme;
   private volatile Map<String, Page> pages;
+  private volatile boolean starting = true;
 
   private HttpEndpoint(
       ListenAddress address,
@@ -39,7 +40,11 @@ public final class HttpEndpoint implements AutoCloseable {
             address,
             MAX_CONNECTIONS,
             tls,
-            tooMany -> new PageHandler(pages, lifetime.toMillis(), tooMany));
+            tooMany -> {
+              // Read in this order, provisional pages never pass for the final ones.
+              boolean early = starting;
+              return new PageHandler(pages, early, lifetime.toMillis(), tooMany);
+            });
   }
 
   /**
@@ -83,6 +88,7 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Serves {@code pages} to new connections, and logs their address. */
   public void serve(Map<String, Page> pages) {
     this.pages = new TreeMap<>(pages);
+    starting = false;
     InetSocketAddress at = address();
     String text = at.getAddress().getHostAddress();
     log.info(

@@ -34,15 +34,18 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
   private final Map<String, Page> pages;
+  private final boolean starting;
   private final long lifetimeMillis;
   private final boolean tooMany;
 
   /**
    * Creates the handler of one connection.
    *
+   * @param starting whether more pages will follow
    * @param tooMany whether to respond with 503 immediately
    */
-  PageHandler(Map<String, Page> pages, long lifetimeMillis, boolean tooMany) {
+  PageHandler(Map<String, Page> pages, boolean starting, long lifetimeMillis, boolean tooMany) {
+    this.starting = starting;
     this.pages = pages;
     this.lifetimeMillis = lifetimeMillis;
     this.tooMany = tooMany;
@@ -87,7 +90,10 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
     }
     if (page == null) {
       return CompletableFuture.completedFuture(
-          Answer.text(404, "not found; available paths: " + String.join(", ", pages.keySet())));
+          starting
+              ? Answer.text(503, "not ready: the node is starting")
+              : Answer.text(
+                  404, "not found; available paths: " + String.join(", ", pages.keySet())));
     }
     try {
       return page instanceof RequestPage detailed ? answer(ctx, request, detailed) : page.answer();

@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.ConfigOptions;
+import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigView;
+import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
@@ -110,6 +112,7 @@ public final class LiveConfig
     var levels = new LogLevels(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
+      ((DefaultConfigView) view).reportJudged(Snapshots.EMPTY);
       var gate = new CheckedImport(imported, view, check, levels, context, settings);
       gate.load(imported.values(environment));
       checked.add(gate);
@@ -139,8 +142,14 @@ public final class LiveConfig
   }
 
   private void update(CheckedImport imported) {
-    if (running && view(imported.bucket()).state() != ConfigView.State.LOADING) {
-      imported.update();
+    var view = (DefaultConfigView) view(imported.bucket());
+    if (running && view.state() != ConfigView.State.LOADING) {
+      ConfigSnapshot atLeast = view.snapshot();
+      try {
+        imported.update();
+      } finally {
+        view.reportJudged(atLeast);
+      }
     }
   }
 

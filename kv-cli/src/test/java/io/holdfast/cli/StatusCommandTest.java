@@ -12,6 +12,7 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.Rollout;
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.console.internal.inspect.Problems;
@@ -23,6 +24,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockRecord;
@@ -406,6 +408,19 @@ class StatusCommandTest {
 
       assertEquals(25, port.get());
     }
+  }
+
+  @Test
+  @Repairs({Kind.REFRESH_FAILED, Kind.RESTART_NEEDED})
+  void shouldReportSettingsThatAnInstanceHasNotApplied() throws Exception {
+    status.store().createBucket(BucketConfig.of("app"));
+    var reports = Waiting.on(InstanceReports.openBucket(status.store(), "app"));
+
+    reports.put("web-1", "revision=0\nstate=CURRENT\nfailed=mail\n");
+    inspect(await("refresh-failed"), "failed to refresh bean 'mail'");
+
+    reports.put("web-1", "revision=0\nstate=CURRENT\nrestart=pool.max\n");
+    inspect(await("restart-needed"), "needs a restart to apply pool.max");
   }
 
   @Test

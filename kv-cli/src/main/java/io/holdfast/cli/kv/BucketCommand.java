@@ -5,9 +5,12 @@ import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,10 +31,15 @@ public abstract class BucketCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
+  private @Nullable KeyValueStore connected;
+
   @Override
   public final Integer call() throws Exception {
     check();
-    return client.call(store -> with(store.bucket(bucketName)));
+    return client.call(store -> {
+      connected = store;
+      return with(store.bucket(bucketName));
+    });
   }
 
   /** Validates the arguments before connecting. */
@@ -39,6 +47,11 @@ public abstract class BucketCommand implements Callable<Integer> {
 
   /** Runs the command and returns the exit code. */
   protected abstract int with(Bucket bucket) throws Exception;
+
+  /** Returns the bucket's store, while {@link #with} runs. */
+  protected final KeyValueStore store() {
+    return Objects.requireNonNull(connected);
+  }
 
   protected final String bucketName() {
     return bucketName;

@@ -143,8 +143,8 @@ class ConfigCommandTest {
       view.value("port", 1);
       config.done("set", "app", "port=many");
 
-      shows("revision 2: 1 of 1 instances up to date, 1 rejects a value\n");
-      shows("web-1                            revision 2, current\n");
+      shows("revision 2: 0 of 1 instances up to date, 1 rejects a value\n");
+      shows("web-1                            revision 2, rejects a value\n");
       shows("  rejects revision 2: 'port' is 'many' and must be a whole number from ");
       String json = config.done("status", "app", "--json");
       assertTrue(json.contains("\"refusals\":{\"port\":{"), json);

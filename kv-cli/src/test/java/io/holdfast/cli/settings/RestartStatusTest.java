@@ -29,7 +29,10 @@ class RestartStatusTest {
         Eventually.until(
             Duration.ofSeconds(20),
             "the report",
-            () -> config.done("status", "app").contains("up to date, 1 needs a restart\n"));
+            () ->
+                config
+                    .done("status", "app")
+                    .contains("0 of 1 instances up to date, 1 needs a restart\n"));
 
         String text = config.done("status", "app");
         assertTrue(text.endsWith("  needs a restart to apply mail.host, mail.port\n"), text);

@@ -21,10 +21,11 @@ record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
   private Bytes json(ClusterStatus status, Problems problems) {
     StateUsage usage = node.store().view().usage();
     return JsonBody.of(body -> {
-      body.number("now", System.currentTimeMillis())
-          .text("self", node.name())
-          .number("used", usage.bytes())
-          .number("quota", usage.quota());
+      body.number("now", System.currentTimeMillis()).text("self", node.name());
+      // Without a leader, a restarted node has not applied its log.
+      if (node.cluster().isEmpty() || status.leader().isPresent()) {
+        body.number("used", usage.bytes()).number("quota", usage.quota());
+      }
       ProblemsView.write(body, problems);
       body.objects(
           "traffic",

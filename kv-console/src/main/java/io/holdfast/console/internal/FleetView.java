@@ -1,9 +1,9 @@
 package io.holdfast.console.internal;
 
-import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.rollout.InstanceReports;
+import io.holdfast.config.internal.rollout.InstanceStatus;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.console.internal.inspect.ConfigReport;
@@ -27,31 +27,26 @@ final class FleetView {
     long revision = query.readable(List.of(StagedChanges.KEY)).status().lastRevision();
     query.requireRead(InstanceReports.bucketName(bucket), List.of(">"));
     ConfigReport report = ConfigReport.read(query, bucket);
-    var fleet = new Fleet(revision, report.instances());
-    List<InstanceReport> rows =
-        fleet.instances().stream()
-            .filter(each -> query.matches(each.instance().name()))
+    List<InstanceStatus> rows =
+        report.statuses().stream()
+            .filter(each -> query.matches(each.name()))
             .sorted(
-                Comparator.comparing((InstanceReport each) -> each.refusals().isEmpty())
-                    .thenComparing(each -> report.failedBeansOf(each).isEmpty())
-                    .thenComparing(fleet::isCurrent))
+                Comparator.comparing((InstanceStatus each) -> !each.rejects())
+                    .thenComparing(each -> !each.isTroubled())
+                    .thenComparing(each -> each.hasReached(revision)))
             .toList();
     StagedChange staged = report.staged();
     List<String> hidden =
         staged == null || !staged.withdrawn().isEmpty() ? List.of() : hidden(query, staged);
     return JsonBody.of(body -> {
-      query.page(body, rows, (row, each) -> instance(row, each, fleet, report));
+      query.page(body, rows, (row, each) -> instance(row, each, revision));
       body.text("revision", Long.toString(revision))
-          .number("instances", fleet.instances().size())
-          .number(
-              "current",
-              fleet.instances().stream().filter(each -> isUpToDate(each, fleet, report)).count())
-          .number(
-              "rejecting",
-              fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
+          .number("instances", report.statuses().size())
+          .number("current", report.count(each -> each.isUpToDate(revision)))
+          .number("rejecting", report.count(InstanceStatus::rejects))
           .number("malformed", report.malformed());
       if (staged != null) {
-        body.object("staged", out -> staged(out.texts("hidden", hidden), staged, fleet));
+        body.object("staged", out -> staged(out.texts("hidden", hidden), staged, report));
       }
     });
   }
@@ -65,22 +60,16 @@ final class FleetView {
     }
   }
 
-  /** After a rejection or a failed refresh, an instance does not run the revision it has seen. */
-  private static boolean isUpToDate(InstanceReport report, Fleet fleet, ConfigReport all) {
-    return fleet.isCurrent(report)
-        && report.refusals().isEmpty()
-        && all.failedBeansOf(report).isEmpty();
-  }
-
-  private static void instance(JsonBody row, InstanceReport report, Fleet fleet, ConfigReport all) {
-    row.text("name", report.instance().name())
+  private static void instance(JsonBody row, InstanceStatus status, long revision) {
+    InstanceReport report = status.report();
+    row.text("name", status.name())
         .texts("labels", labels(report.instance().labels()))
         .text("revision", Long.toString(report.revision()))
-        .text("state", report.state().name())
-        .flag("current", isUpToDate(report, fleet, all))
-        .flag("behind", !fleet.isCurrent(report))
+        .text("verdict", status.verdict(revision))
+        .flag("current", status.isUpToDate(revision))
         .flag("staged", report.staged() > 0)
-        .texts("failedBeans", all.failedBeansOf(report))
+        .texts("failedBeans", status.failedBeans())
+        .texts("needsRestart", status.needRestart())
         .objects(
             "rejected",
             report.refusals().values(),
@@ -89,14 +78,12 @@ final class FleetView {
                     .text("reason", Problems.message(why.reason())));
   }
 
-  private static void staged(JsonBody out, StagedChange change, Fleet fleet) {
+  private static void staged(JsonBody out, StagedChange change, ConfigReport report) {
     out.text("revision", Long.toString(change.revision()))
         .number("percent", change.audience().percent())
         .texts("labels", labels(change.audience().labels()))
         .text("withdrawn", Problems.message(change.withdrawn()))
-        .number(
-            "seenBy",
-            fleet.instances().stream().filter(each -> each.staged() == change.revision()).count())
+        .number("seenBy", report.count(each -> each.report().staged() == change.revision()))
         .objects(
             "changes",
             change.values().entrySet(),

@@ -66,9 +66,10 @@ final class KeyViews {
           (row, entry) -> entry(row, entry, ValuePreview.SHORT));
       body.number("entries", status.entries())
           .number("bytes", status.bytes())
+          .flag("moreFolders", page.folders().size() > MAX_FOLDERS)
           .objects(
               "folders",
-              page.folders().entrySet(),
+              page.folders().entrySet().stream().limit(MAX_FOLDERS).toList(),
               (out, each) -> out.text("name", each.getKey()).number("keys", each.getValue()));
     });
   }
@@ -112,14 +113,14 @@ final class KeyViews {
         folders(matches, folder));
   }
 
-  /** Counts the keys under each next segment, for the first few segments. */
+  /** Counts the keys under each next segment, for the first few segments and one more. */
   private static SortedMap<String, Integer> folders(Set<String> keys, String parent) {
     var folders = new TreeMap<String, Integer>();
     for (String key : keys) {
       int dot = key.indexOf('.', parent.length());
       if (dot >= 0) {
         folders.merge(key.substring(0, dot + 1), 1, Integer::sum);
-        if (folders.size() > MAX_FOLDERS) {
+        if (folders.size() > MAX_FOLDERS + 1) {
           folders.pollLastEntry();
         }
       }

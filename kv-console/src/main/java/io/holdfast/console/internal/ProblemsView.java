@@ -73,6 +73,9 @@ record ProblemsView(HttpExtension.Node node) {
 
   /** Adds the problems of the buckets, on the worker thread. */
   static Problems finish(Problems problems, Query query, Instant now) throws InterruptedException {
+    if (!query.mayListAll()) {
+      problems.skip("buckets that this user may not read");
+    }
     query.checkLockDelays(problems);
     problems.checkBuckets(query, now, Problems.LOCK_THRESHOLD);
     return problems;

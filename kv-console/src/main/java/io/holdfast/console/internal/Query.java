@@ -102,6 +102,12 @@ final class Query implements Buckets {
     return buckets().stream().map(BucketStatus::config).toList();
   }
 
+  /** Returns whether {@link #list} is complete. */
+  boolean mayListAll() throws InterruptedException {
+    return user.permissions().mayPublish("$JS.API.STREAM.NAMES")
+        && buckets().size() >= store.view().bucketNames().size();
+  }
+
   /** Checks the lock delays of the store and of the buckets that the user may list. */
   void checkLockDelays(Problems problems) throws InterruptedException {
     long now = store.leaseNow().nanos();

@@ -50,6 +50,11 @@ final class ValuePreview {
   }
 
   private static String prefix(byte[] bytes, int limit) {
-    return new String(bytes, 0, Math.min(limit, bytes.length), StandardCharsets.UTF_8);
+    int end = Math.min(limit, bytes.length);
+    // A continuation byte would belong to the last character.
+    while (end < bytes.length && end > limit - 3 && (bytes[end] & 0xC0) == 0x80) {
+      end--;
+    }
+    return new String(bytes, 0, end, StandardCharsets.UTF_8);
   }
 }

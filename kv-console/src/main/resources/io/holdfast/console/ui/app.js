@@ -13,6 +13,7 @@ import {problems} from './problems.js';
 const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, groups, partitions, jobs, config, keys}));
 const WITHOUT_BUCKET = ['problems', 'cluster'];
 const POLL_MILLIS = 1500;
+const REFUSED_MILLIS = 30000; // Each refusal is a line in the audit log.
 const SLOW_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
 const SEARCH_DELAY_MILLIS = 200;
@@ -37,7 +38,15 @@ function freshness(tone, text) {
   byId('content').classList.toggle('stale', tone === 'warn');
 }
 
-const show = content => patch(byId('content'), [h('div', {}, content)]);
+/** Updates the page. If that replaces the focused link, the focus moves to its successor. */
+function show(content) {
+  const focused = document.activeElement;
+  patch(byId('content'), [h('div', {}, content)]);
+  if (focused.isConnected) return;
+  const links = [...byId('content').querySelectorAll('a')];
+  const successor = links.find(each => each.href === focused.href) ?? links.find(each => each.textContent === focused.textContent);
+  (successor ?? byId('content')).focus({preventScroll: true});
+}
 
 /** Picks a bucket by its name. The instances of a configuration report to `<bucket>-instances`. */
 function defaultBucket(view, names) {
@@ -67,12 +76,13 @@ async function render(signal) {
 /** Replaces the data with the reason, so that old data is never mistaken for current. */
 function showError(error) {
   if (error.status === 401) {
-    show(authorization && notice('bad', 'Wrong user name or password.'));
-    authorization = '';
+    show(authorization && notice('bad', 'Wrong user name, password or token.'));
     byId('sign-in').hidden = false;
+    if (authorization) byId('sign-in').elements.password.focus();
+    authorization = '';
     byId('filters').hidden = byId('sign-out').hidden = true;
     freshness('', 'Signed out');
-  } else if (error.status === 404) {
+  } else if (error.status === 404 && error.message.startsWith('bucket ')) {
     show(notice('', `Bucket “${route.bucket}” does not exist. Clients create it on first use; you can also select another.`));
     freshness('good', 'Live');
   } else {
@@ -86,6 +96,7 @@ async function poll() {
   pending.abort();
   const {signal} = pending = new AbortController();
   const started = performance.now();
+  let least = 0;
   const slow = setTimeout(() => signal.aborted || freshness('warn', 'Waiting for the server'), SLOW_MILLIS);
   try {
     const content = await render(AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]));
@@ -95,13 +106,14 @@ async function poll() {
   } catch (error) {
     if (signal.aborted) return;
     showError(error);
-    if ([400, 401, 403].includes(error.status)) return; // Retrying would only fill the audit log.
+    if ([400, 401].includes(error.status)) return;
+    if (error.status === 403) least = REFUSED_MILLIS;
   } finally {
     clearTimeout(slow);
   }
   // Poll less often when a view is expensive for the server.
   const delay = Math.min(TIMEOUT_MILLIS, Math.max(POLL_MILLIS, 4 * (performance.now() - started)));
-  if (!document.hidden) timer = setTimeout(poll, delay);
+  if (!document.hidden) timer = setTimeout(poll, Math.max(least, delay));
 }
 
 function navigate() {

@@ -43,9 +43,9 @@ export async function cluster(route, load) {
   return [
     health(status),
     h('div', {class: 'tiles'},
-      nodes && tile('Leader', leader?.name ?? 'None', muted(`Raft term ${status.term}`)),
+      nodes && tile('Leader', leader?.name ?? 'None', leader && muted(`Raft term ${status.term}`)),
       nodes && tile('Nodes up', `${nodes.filter(node => node.up).length} of ${nodes.length}`, muted(`as seen by ${self}`)),
-      tile('Stored data', size(used), quota > 0
+      used === undefined ? tile('Stored data', 'Unknown', muted('until there is a leader')) : tile('Stored data', size(used), quota > 0
         ? [muted(`of a ${size(quota)} quota`), h('progress', {value: used, max: quota, 'aria-label': 'Quota used'})]
         : muted('no quota'))),
     nodes && table(nodes, {

@@ -1,7 +1,7 @@
 // The configuration page: the staged change, and what each instance runs and rejects.
 import {badge, count, h, link, muted, notice, paged, table, tile, value} from './dom.js';
 
-const STATES = {LOADING: 'loading', RESTORED: 'using its local copy', STALE: 'cannot read the bucket', CURRENT: 'behind', CLOSED: 'closed'};
+const tone = each => each.current ? 'good' : each.rejected.length || each.failedBeans?.length ? 'bad' : 'warn';
 
 function rollout(staged) {
   const audience = `${staged.percent}% of the instances${staged.labels.length ? ` with ${staged.labels.join(', ')}` : ''}`;
@@ -30,13 +30,12 @@ export async function config(route, load) {
     paged(route, page, 'No named instance follows this bucket.', {
       Instance: each => [each.name, each.labels.map(label => [' ', badge('', label)])],
       Revision: each => [each.revision, each.staged && [' ', badge('', 'staged')]],
-      State: each => each.current ? badge('good', 'current') : [
-        each.rejected.length > 0 && [badge('bad', 'rejects a value'), ' '],
-        each.failedBeans?.length > 0 && [badge('bad', 'failed to refresh'), ' ', h('code', {}, each.failedBeans.join(', ')), ' '],
-        each.behind && badge('warn', STATES[each.state]),
+      State: each => badge(tone(each), each.verdict),
+      Details: each => [
+        each.rejected.map(({revision, reason}) => h('div', {}, badge('bad', `revision ${revision}`), ' ', h('code', {}, reason))),
+        each.failedBeans?.length > 0 && h('div', {}, 'failed to refresh ', h('code', {}, each.failedBeans.join(', '))),
+        each.needsRestart?.length > 0 && h('div', {}, 'needs a restart to apply ', h('code', {}, each.needsRestart.join(', '))),
       ],
-      'Rejected values': each => each.rejected.map(({revision, reason}) =>
-        h('div', {}, badge('bad', `revision ${revision}`), ' ', h('code', {}, reason))),
     }),
   ];
 }

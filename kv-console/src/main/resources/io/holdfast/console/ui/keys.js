@@ -31,11 +31,12 @@ function history({rows, now}) {
   ];
 }
 
-function toolbar(route, {folders, entries, bytes}) {
+function toolbar(route, {folders, moreFolders, entries, bytes}) {
   const go = (change, text) => link({...route, offset: 0, ...change}, text);
   return h('p', {class: 'toolbar'},
     route.folder && [go({folder: ''}, 'All keys'), h('b', {}, route.folder)],
     folders.map(({name, keys}) => h('span', {}, go({folder: name}, name), muted(` ${count(keys)}`))),
+    moreFolders && muted('and more folders; search to find them'),
     h('span', {class: 'end'}, muted(`${count(entries)} entries, ${size(bytes)} · `),
       route.order === 'recent' ? go({order: ''}, 'Sort by key') : go({order: 'recent'}, 'Recent changes')));
 }

@@ -19,6 +19,7 @@ class FleetViewTest {
       var reports = node.store().createBucket(BucketConfig.of(InstanceReports.bucketName("app")));
       reports.put("web-1", "revision=0\nstate=CURRENT\n");
       reports.put("web-2", "revision=0\nstate=CURRENT\nfailed=mail,pool\n");
+      reports.put("web-3", "revision=0\nstate=CURRENT\nrestart=pool.max\n");
 
       var url = URI.create(node.httpUrl().orElseThrow() + "/ui/api/config?bucket=app").toURL();
       try (var body = url.openStream()) {
@@ -29,6 +30,9 @@ class FleetViewTest {
         assertEquals("web-2", first.get("name"));
         assertEquals(false, first.get("current"));
         assertEquals(List.of("mail", "pool"), first.get("failedBeans"));
+        var second = (Map<?, ?>) ((List<?>) page.get("rows")).get(1);
+        assertEquals("needs a restart", second.get("verdict"));
+        assertEquals(List.of("pool.max"), second.get("needsRestart"));
       }
     }
   }

@@ -130,9 +130,9 @@ public final class InstanceReports {
     return lists(store, bucket, FAILED);
   }
 
-  /** Returns the beans of one report that failed to refresh. */
-  public static List<String> failedBeans(Entry report) {
-    return list(report, FAILED);
+  /** Like {@link #read}, with what frameworks add to a report. */
+  public static InstanceStatus status(Entry entry) {
+    return new InstanceStatus(read(entry), list(entry, RESTART), list(entry, FAILED));
   }
 
   private static List<String> list(Entry report, String field) {

@@ -6,6 +6,7 @@ import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.history.BucketHistory;
+import io.holdfast.config.internal.rollout.InstanceStatus;
 import io.holdfast.config.internal.rollout.StagedKeys;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.Bucket;
@@ -20,12 +21,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the rejected values and the troubled rollout of a configuration bucket. */
+/** Finds the rejected or unapplied values and the troubled rollout of a configuration bucket. */
 final class ConfigProblems {
   private static final int MAX_NAMED = 3;
 
@@ -47,6 +50,22 @@ final class ConfigProblems {
         problems.add(
             rejected(bucket, report, name, instances, history)
                 .withSince(rejectedSince(name, instances, history))));
+    unapplied(
+            Kind.REFRESH_FAILED,
+            bucket,
+            report,
+            InstanceStatus::failedBeans,
+            "The refresh of %s failed on %s",
+            "New instances may not start, so read their log and correct the setting")
+        .ifPresent(problems::add);
+    unapplied(
+            Kind.RESTART_NEEDED,
+            bucket,
+            report,
+            InstanceStatus::needRestart,
+            "The change of %s needs a restart of %s",
+            "Restart them")
+        .ifPresent(problems::add);
     StagedChange staged = report.staged();
     if (staged != null && !staged.withdrawn().isEmpty()) {
       problems.add(
@@ -80,6 +99,35 @@ final class ConfigProblems {
       }
     }
     return problems;
+  }
+
+  /** Returns one problem for all instances that name something which they have not applied. */
+  private static Optional<Problem> unapplied(
+      Kind kind,
+      String bucket,
+      ConfigReport report,
+      Function<InstanceStatus, List<String>> what,
+      String summary,
+      String remedy) {
+    var affected = report.statuses().stream().filter(each -> !what.apply(each).isEmpty()).toList();
+    if (affected.isEmpty()) {
+      return Optional.empty();
+    }
+    var named = affected.stream().flatMap(each -> what.apply(each).stream()).distinct().toList();
+    String instances =
+        "%s of %s instances (%s)"
+            .formatted(
+                affected.size(),
+                report.statuses().size(),
+                names(affected.stream().map(InstanceStatus::name).toList()));
+    return Optional.of(
+        problem(
+            kind,
+            bucket,
+            "",
+            summary.formatted(Problems.message(names(named)), instances),
+            remedy + "; see the instances",
+            "status " + Problem.argument(bucket)));
   }
 
   /** Returns null if the bucket keeps no earlier values, or if they cannot be read. */

@@ -3,6 +3,7 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
 import io.holdfast.config.internal.rollout.InstanceReports;
+import io.holdfast.config.internal.rollout.InstanceStatus;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
@@ -10,23 +11,20 @@ import io.holdfast.kv.NotFoundException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The instances and the staged change of a configuration bucket. Immutable.
  *
- * @param instances the reports, by instance name
- * @param failedBeans the beans that failed to refresh, by instance name
+ * @param statuses the instances, by name
  * @param stagedAt when the staged change was last written
  * @param malformed the number of reports and staged changes that could not be parsed
  */
 public record ConfigReport(
-    List<InstanceReport> instances,
-    Map<String, List<String>> failedBeans,
+    List<InstanceStatus> statuses,
     @Nullable StagedChange staged,
     @Nullable Instant stagedAt,
     int malformed) {
@@ -52,24 +50,24 @@ public record ConfigReport(
         malformed++;
       }
     }
-    var instances = new ArrayList<InstanceReport>();
-    var failedBeans = new HashMap<String, List<String>>();
+    var statuses = new ArrayList<InstanceStatus>();
     for (Entry entry : reports(buckets, bucket)) {
       try {
-        instances.add(InstanceReports.read(entry));
-        failedBeans.put(entry.key(), InstanceReports.failedBeans(entry));
+        statuses.add(InstanceReports.status(entry));
       } catch (InvalidArgumentException e) {
         malformed++;
       }
     }
-    instances.sort(Comparator.comparing(each -> each.instance().name()));
-    return new ConfigReport(
-        List.copyOf(instances), Map.copyOf(failedBeans), staged, stagedAt, malformed);
+    statuses.sort(Comparator.comparing(InstanceStatus::name));
+    return new ConfigReport(List.copyOf(statuses), staged, stagedAt, malformed);
   }
 
-  /** Returns the beans that an instance failed to refresh. */
-  public List<String> failedBeansOf(InstanceReport report) {
-    return failedBeans.getOrDefault(report.instance().name(), List.of());
+  public List<InstanceReport> instances() {
+    return statuses.stream().map(InstanceStatus::report).toList();
+  }
+
+  public long count(Predicate<InstanceStatus> test) {
+    return statuses.stream().filter(test).count();
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

@@ -66,6 +66,7 @@ public record Problem(
     JOB_OVER_LIMIT(true),
     JOB_FAILING(true),
     SETTING_REJECTED(true),
+    REFRESH_FAILED(true),
     LOCK_FOREIGN(true),
     LOCK_DELAY(false),
     NODE_SLOW_DISK(false),
@@ -83,6 +84,7 @@ public record Problem(
     JOB_OVERRUNNING(false),
     JOB_MISSED(false),
     JOB_SCHEDULES_DIFFER(false),
+    RESTART_NEEDED(false),
     ROLLOUT_HIDES_CHANGE(false),
     ROLLOUT_WITHDRAWN(false);
 

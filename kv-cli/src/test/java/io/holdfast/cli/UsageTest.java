@@ -42,6 +42,7 @@ class UsageTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
         "kv put settings | missing required parameters: 'KEY', 'VALUE' | holdfast help kv put",
         "kv | holdfast kv needs a command | holdfast help kv",
@@ -87,6 +88,7 @@ class UsageTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
         "kv ls --url http://127.0.0.1:4222 | begins with 'http://'",
         "kv ls --url nats://127.0.0.1:99999 | port '99999' is not",

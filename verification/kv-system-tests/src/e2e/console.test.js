@@ -116,6 +116,8 @@ test('reports each stage of an outage instead of old data', async () => {
   assert.equal(await page.locator('table').count(), 0);
   await page.follow('Cluster');
   await page.shows('The cluster has no leader');
+  await page.shows('until there is a leader');
+  assert.doesNotMatch(await page.locator('#content').textContent(), /no quota|Raft term/);
   await page.follow('Problems');
   await page.shows('Not checked: buckets');
   await page.shows('The cluster has no leader');

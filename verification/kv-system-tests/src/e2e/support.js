@@ -82,9 +82,9 @@ export async function open(url) {
   return page;
 }
 
-/** Checks that a page fits a phone and a desktop. Set SCREENSHOTS to a directory to save each view. */
+/** Checks that a page fits a phone, a tablet and a desktop. Set SCREENSHOTS to a directory to save each view. */
 export async function checkLayout(page, name) {
-  for (const [colorScheme, width] of [['light', 380], ['dark', 1180], ['light', 1180]]) {
+  for (const [colorScheme, width] of [['light', 320], ['light', 768], ['dark', 1180], ['light', 1180]]) {
     await page.emulateMedia({colorScheme});
     await page.setViewportSize({width, height: 660});
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} overflows`);

@@ -46,6 +46,9 @@ spec:
                       domain=$(grep -om1 '[^ ]*[.]svc[.][^ ]*' /etc/resolv.conf | head -n 1)
                       [[ $(readyz "holdfast-ready${domain:+.${domain%.}.}") =~ "Name or service not known"|"No address associated" ]]
                     }
-                    until others_ready || none_stays; do sleep 1; done
-                    # Lets pods that are deleted together all decide before the first one stops.
-                    sleep 2
+                    # A pod that is being deleted is still ready, so the pods take turns of 4 s by the clock.
+                    # The check must fit into the first half of a turn. The server stops in the second.
+                    in_turn() {
+                      (( $(date +%s) % 12 / 2 == ${POD##*-} * 2 ))
+                    }
+                    until { in_turn && others_ready && in_turn; } || none_stays; do sleep 1; done

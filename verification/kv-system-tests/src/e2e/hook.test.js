@@ -1,12 +1,12 @@
-// Runs the overlay's preStop hook as holdfast-2, against stand-ins for the other pods and for DNS.
+// Runs the overlay's preStop hook, by default as holdfast-2, against stand-ins for the other pods, DNS and the clock.
 import assert from 'node:assert/strict';
 import {randomInt} from 'node:crypto';
 import {once} from 'node:events';
-import {mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
+import {chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {createServer} from 'node:http';
 import {after, test} from 'node:test';
 import {parse} from 'yaml';
-import {home, scratch, start, until} from './support.js';
+import {home, scratch, start} from './support.js';
 
 const [program, ...args] = parse(readFileSync(`${home}/deploy/kubernetes-ha/statefulset.yaml`, 'utf8'))
   .spec.template.spec.containers[0].lifecycle.preStop.exec.command;
@@ -24,7 +24,7 @@ for (const [address, status] of [[READY, 200], [NOT_READY, 503], [FROZEN]]) {
   after(() => server.closeAllConnections());
 }
 
-// The hook passes each host name to timeout, so this stand-in resolves it. That for grep replaces resolv.conf, and that for sleep records the pauses.
+// The hook passes each host name to timeout, so this stand-in resolves it. That for grep replaces resolv.conf, and that for sleep advances the clock of date.
 mkdirSync(`${scratch}/bin`);
 writeFileSync(`${scratch}/bin/timeout`, `#!/bin/bash
   answer="$(sed -n "s/^\${!#} //p" "$NAMES")"
@@ -33,25 +33,33 @@ writeFileSync(`${scratch}/bin/timeout`, `#!/bin/bash
 writeFileSync(`${scratch}/bin/grep`, `#!/bin/bash
   PATH="\${PATH#*:}" exec grep "\${@:1:$#-1}" <<<"search $SEARCH"`, {mode: 0o755});
 writeFileSync(`${scratch}/bin/sleep`, `#!/bin/bash
-  echo "sleep $1"
-  PATH="\${PATH#*:}" exec sleep 0.1`, {mode: 0o755});
+  echo $(($(<"$CLOCK") + $1)) >"$CLOCK"
+  echo "at $(<"$CLOCK")."
+  PATH="\${PATH#*:}" exec sleep 0.01`, {mode: 0o755});
+writeFileSync(`${scratch}/bin/date`, `#!/bin/bash
+  cat "$CLOCK"
+  echo $(($(<"$CLOCK") + TICK)) >"$CLOCK"`, {mode: 0o755});
 
-/** Sets what the other two pods and the service of the ready pods resolve to. The pod itself does not resolve. */
-function resolve(first, second, ready) {
+/** Sets what the other two pods and the service of the ready pods resolve to. By default, holdfast-2 does not resolve. */
+function resolve(first, second, ready, third = NO_NAME) {
   // A relative name that the cluster does not know goes to an outside server, which fails.
   const relative = ready.startsWith(subnet) ? ready : NO_DNS;
   writeFileSync(`${scratch}/draft`,
-    `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\n${service}.${DOMAIN}. ${ready}\n${service} ${relative}\n`);
+    `holdfast-0.holdfast-peers ${first}\nholdfast-1.holdfast-peers ${second}\nholdfast-2.holdfast-peers ${third}\n${service}.${DOMAIN}. ${ready}\n${service} ${relative}\n`);
   renameSync(`${scratch}/draft`, `${scratch}/names`);
 }
 
-function hook(answers, search = `${DOMAIN} svc.cluster.local cluster.local`) {
+/** Starts the hook at the second `now`; the turn of holdfast-2 begins at 8. Each reading of the clock takes `tick` seconds. */
+function hook(answers, {search = `${DOMAIN} svc.cluster.local cluster.local`, pod = 'holdfast-2', now = 8, tick = 0} = {}) {
   resolve(...answers);
-  return start(program, args, {POD: 'holdfast-2', SEARCH: search, NAMES: `${scratch}/names`, PATH: `${scratch}/bin:${process.env.PATH}`});
+  writeFileSync(`${scratch}/clock`, `${now}\n`);
+  chmodSync(`${scratch}/clock`, 0o666);
+  return start(program, args, {
+    POD: pod, SEARCH: search, NAMES: `${scratch}/names`, CLOCK: `${scratch}/clock`, TICK: `${tick}`, PATH: `${scratch}/bin:${process.env.PATH}`,
+  });
 }
 
-const decision = child => until(() => 'the first pause', () => child.output.match(/sleep (\d)/)?.[1])
-  .then(seconds => seconds === '1' ? 'waits' : 'stops');
+const clock = () => Number(readFileSync(`${scratch}/clock`, 'utf8'));
 
 for (const [situation, ...answers] of [
   ['the other pods are ready', READY, READY, READY],
@@ -61,8 +69,8 @@ for (const [situation, ...answers] of [
 ]) {
   test(`lets the server stop if ${situation}`, async () => {
     const child = hook(answers);
-    assert.equal(await decision(child), 'stops');
     await child.exits(0);
+    assert.equal(clock(), 8);
   });
 }
 
@@ -76,18 +84,29 @@ for (const [situation, ...answers] of [
 ]) {
   test(`waits while ${situation}`, async () => {
     const child = hook(answers);
-    assert.equal(await decision(child), 'waits');
+    await child.prints(/at 9[.]/);
     resolve(READY, READY, READY);
-    await child.prints(/sleep 2/);
     await child.exits(0);
   });
 }
 
 for (const search of [`${DOMAIN}. svc.cluster.local.`, `example.org ${DOMAIN}`, 'example.org']) {
   test(`waits for a stopped pod with the search list ${search}`, async () => {
-    const child = hook([READY, STOPPED, READY], search);
-    assert.equal(await decision(child), 'waits');
+    const child = hook([READY, STOPPED, READY], {search});
+    await child.prints(/at 9[.]/);
     resolve(READY, READY, READY);
     await child.exits(0);
   });
 }
+
+for (const [pod, turn] of [['holdfast-0', 12], ['holdfast-1', 16], ['holdfast-2', 20]]) {
+  test(`lets ${pod} stop only in its own turn`, async () => {
+    await hook([READY, READY, READY, READY], {pod, now: 10}).exits(0);
+    assert.equal(clock(), turn);
+  });
+}
+
+test('does not trust a check that ends after the first half of the turn', async () => {
+  await hook([READY, READY, READY], {now: 9, tick: 1}).exits(0);
+  assert.ok(clock() > 20, `stopped at ${clock()}`);
+});

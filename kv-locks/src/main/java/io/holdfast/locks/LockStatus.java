@@ -32,6 +32,11 @@ public record LockStatus(
    * @param lease the lease that owns the entry, if any
    * @param since the store's timestamp of the grant
    * @param grip why the lock is unavailable
+   * @param application its {@linkplain LocksOptions#application(String) application}, or an empty
+   *     string
+   * @param thread the name of the thread that requested the lock in a blocking call, or an empty
+   *     string
+   * @param trace the ID of the trace in which the lock was requested, or an empty string
    */
   public record Holder(
       String owner,
@@ -40,7 +45,32 @@ public record LockStatus(
       Bytes value,
       Optional<LeaseRef> lease,
       Instant since,
-      Grip grip) {}
+      Grip grip,
+      String application,
+      String thread,
+      String trace) {
+    /**
+     * Creates a holder whose application, thread and trace are unknown.
+     *
+     * @param owner the client's owner label
+     * @param host its host or container name, or an empty string if unknown
+     * @param token the fencing token
+     * @param value the value that the holder publishes, possibly empty
+     * @param lease the lease that owns the entry, if any
+     * @param since the store's timestamp of the grant
+     * @param grip why the lock is unavailable
+     */
+    public Holder(
+        String owner,
+        String host,
+        FencingToken token,
+        Bytes value,
+        Optional<LeaseRef> lease,
+        Instant since,
+        Grip grip) {
+      this(owner, host, token, value, lease, since, grip, "", "", "");
+    }
+  }
 
   /** The reason why a lock is unavailable. */
   public enum Grip {

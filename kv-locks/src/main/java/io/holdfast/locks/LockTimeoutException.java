@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.HoldfastException;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ public final class LockTimeoutException extends HoldfastException {
 
   private final String lock;
   private final Duration timeout;
+  private final transient LockStatus.@Nullable Holder holder;
 
   /**
    * Creates the exception.
@@ -24,12 +26,39 @@ public final class LockTimeoutException extends HoldfastException {
    */
   public LockTimeoutException(
       String message, String lock, Duration timeout, @Nullable Throwable lastError) {
+    this(message, lock, timeout, lastError, null);
+  }
+
+  /**
+   * Creates the exception with the holder that blocked the call.
+   *
+   * @param message the detail message
+   * @param lock the lock name
+   * @param timeout the timeout that expired
+   * @param lastError the last store error, or null if the lock was busy
+   * @param holder the holder, or null if it is unknown
+   */
+  public LockTimeoutException(
+      String message,
+      String lock,
+      Duration timeout,
+      @Nullable Throwable lastError,
+      LockStatus.@Nullable Holder holder) {
     super(message);
     if (lastError != null) {
       initCause(lastError);
     }
     this.lock = lock;
     this.timeout = timeout;
+    this.holder = holder;
+  }
+
+  /**
+   * {@return the last holder that the call saw, or empty if it saw none} Of several holders it is
+   * the newest. On NATS, its value may be omitted.
+   */
+  public Optional<LockStatus.Holder> holder() {
+    return Optional.ofNullable(holder);
   }
 
   /** {@return the name of the lock} */

@@ -83,6 +83,17 @@ public final class LocksOptions {
   }
 
   /**
+   * Names the application in each hold and ticket, for the timeouts of other clients and for {@code
+   * holdfast lock why}. By default there is none.
+   *
+   * @param name the name, of which 64 bytes are stored; empty for none
+   * @return the updated options
+   */
+  public LocksOptions application(String name) {
+    return with(copy -> copy.application = Objects.requireNonNull(name));
+  }
+
+  /**
    * Sets the lease TTL, which is how long waiters are blocked after this process crashes. The lease
    * is renewed every third of the TTL. Choose a value well above your longest GC pause, or locks
    * will be lost. Defaults to 10 seconds.
@@ -236,6 +247,11 @@ public final class LocksOptions {
     return values.owner;
   }
 
+  /** {@return the application's name, or an empty string} */
+  public String application() {
+    return values.application;
+  }
+
   /** {@return the lease TTL} */
   public Duration leaseTtl() {
     return values.leaseTtl;
@@ -278,6 +294,7 @@ public final class LocksOptions {
     @Nullable String bucket;
 
     String owner;
+    String application = "";
     Duration leaseTtl = Duration.ofSeconds(10);
     double safetyMargin = 0.1;
     Duration closeTimeout = Duration.ofSeconds(5);
@@ -299,6 +316,7 @@ public final class LocksOptions {
     Values(Values other) {
       bucket = other.bucket;
       owner = other.owner;
+      application = other.application;
       leaseTtl = other.leaseTtl;
       safetyMargin = other.safetyMargin;
       closeTimeout = other.closeTimeout;

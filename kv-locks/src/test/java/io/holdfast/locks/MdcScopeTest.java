@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.slf4j.helpers.BasicMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
@@ -57,6 +59,18 @@ class MdcScopeTest {
   private static void assertNothingShown() {
     var all = MDC.getCopyOfContextMap();
     assertEquals(Map.of(), all == null ? Map.of() : all);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"traceId", "trace_id"})
+  void shouldRecordTheCallersTraceInItsHold(String key) throws InterruptedException {
+    MDC.put(key, "4bf92f3577b34da6");
+
+    try (var _ = locks.mutex("a").acquire(LONG);
+        var _ = locks.mutex("b").acquireAsync(LONG).join()) {
+      assertEquals("4bf92f3577b34da6", locks.holder("a").orElseThrow().trace());
+      assertEquals("4bf92f3577b34da6", locks.holder("b").orElseThrow().trace());
+    }
   }
 
   @Test

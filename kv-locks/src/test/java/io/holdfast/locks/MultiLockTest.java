@@ -86,9 +86,8 @@ class MultiLockTest {
     var error = assertThrows(CompletionException.class, () -> world.get(waiting));
 
     var timeout = assertInstanceOf(LockTimeoutException.class, error.getCause());
-    assertEquals(
-        "multi-lock 'a', 'b' was not granted within 3 s: 'b' is held by another owner or has earlier waiters",
-        timeout.getMessage());
+    String reason = "multi-lock 'a', 'b' was not granted within 3 s: 'b' was held by bob on ";
+    assertTrue(timeout.getMessage().startsWith(reason), timeout::getMessage);
     world.settle();
     assertTrue(world.get(bob.locks.mutex("a").tryAcquireAsync()).isPresent());
   }

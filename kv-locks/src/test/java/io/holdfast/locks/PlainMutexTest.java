@@ -60,6 +60,20 @@ class PlainMutexTest {
   private int rounds;
 
   @Test
+  void shouldNameTheHolderInATimeout() {
+    world.faults(FaultPlan.HARSH.scaledBy(0));
+    var options = LocksOptions.on(world.time()).application("billing");
+    var held = Locks.on(atTheServer(), options).mutex("a").acquireAsync(LONG);
+    assertTrue(world.time().runUntil(held::isDone, LONG));
+
+    var waiting = locksOn(bob.plainStore(TtlPrecision.NONE)).mutex("a").acquireAsync(TTL);
+
+    assertTrue(world.time().runUntil(waiting::isDone, LONG));
+    String message = waiting.exceptionNow().getMessage();
+    assertTrue(message.contains(" (application billing) since "), message);
+  }
+
+  @Test
   void shouldNotStarveAWaiterWithHigherLatency() {
     world.faults(FaultPlan.HARSH.scaledBy(0));
     var near = locksOn(atTheServer());

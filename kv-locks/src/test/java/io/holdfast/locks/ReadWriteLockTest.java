@@ -268,10 +268,10 @@ class ReadWriteLockTest {
 
     var error = assertThrows(CompletionException.class, upgrade::join);
     var cause = assertInstanceOf(LockTimeoutException.class, error.getCause());
-    assertEquals(
+    String reason =
         "read-write lock 'a' was not granted within 3 s: it is held or has earlier waiters;"
-            + " readers in this process must release it too",
-        cause.getMessage());
+            + " readers in this process must release it too; it was held by alice on ";
+    assertTrue(cause.getMessage().startsWith(reason), cause::getMessage);
     assertTrue(reader.held());
   }
 

@@ -101,9 +101,10 @@ class SemaphoreTest {
 
     var error = assertThrows(CompletionException.class, late::join);
     var cause = assertInstanceOf(LockTimeoutException.class, error.getCause());
-    assertEquals(
-        "semaphore 'a' was not granted within 3 s: no permit was free, or there are earlier waiters",
-        cause.getMessage());
+    String reason =
+        "semaphore 'a' was not granted within 3 s: no permit was free, or there are earlier waiters;"
+            + " it was held by alice on ";
+    assertTrue(cause.getMessage().startsWith(reason), cause::getMessage);
   }
 
   @Test

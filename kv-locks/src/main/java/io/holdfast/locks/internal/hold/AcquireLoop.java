@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
@@ -25,6 +26,9 @@ final class AcquireLoop implements AttemptListener {
 
     /** See {@link Caller#queued}. */
     default void queued() {}
+
+    /** See {@link AttemptListener#sawHolder}. */
+    void sawHolder(Entry hold);
 
     /** Removes the loop and a caller, and returns that caller, which receives the outcome. */
     Caller ended(AcquireLoop loop, boolean granted);
@@ -168,6 +172,11 @@ final class AcquireLoop implements AttemptListener {
     if (caller != null) {
       caller.retrying(error);
     }
+  }
+
+  @Override
+  public void sawHolder(Entry hold) {
+    owner.sawHolder(hold);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.metrics.LockListener;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.HolderText;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.WaitingCall;
 import java.time.Duration;
@@ -25,9 +27,10 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
 
     /**
      * Handles a lock that was not granted. A non-null {@code lastError} means that the store was
-     * unreachable, so the state of the lock is unknown.
+     * unreachable, so the state of the lock is unknown. {@code blocker} is the last hold that the
+     * call has seen, if any.
      */
-    T notGranted(@Nullable Throwable lastError);
+    T notGranted(@Nullable Throwable lastError, @Nullable Entry blocker);
   }
 
   /** Describes the lock to acquire. */
@@ -45,8 +48,13 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
       return "it is held by another owner or has earlier waiters";
     }
 
-    /** Returns the thread that waits for the lock. */
-    RequesterId requester();
+    /** Replaces {@link #blockedReason} if the holder is known. */
+    default String blockedBy(Entry hold) {
+      return "it " + HolderText.blocked(hold);
+    }
+
+    /** Returns the call that waits for the lock. */
+    Requester requester();
 
     /** Returns whether the request waits for an unavailable lock. */
     default boolean queueing() {
@@ -143,6 +151,7 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   public void granted(Granted granted, FencingToken token, long revision) {
     end(LockListener.Outcome.GRANTED);
     var held = HeldLock.begin(registry, granted, acquireRequest, token, revision);
+    held.waitedFor = place.blocker();
     held.work.acquiredBy(callingThread);
     acquireRequest.taken().forEach(part -> part.work.acquiredBy(callingThread));
     deliver(() -> mapper.granted(held), held::releaseUnclaimed);
@@ -151,7 +160,7 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   @Override
   public void busy() {
     end(LockListener.Outcome.BUSY);
-    deliver(() -> mapper.notGranted(null), () -> {});
+    deliver(() -> mapper.notGranted(null, null), () -> {});
   }
 
   @Override
@@ -202,7 +211,8 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
     Runnable report =
         () -> {
           if (end(LockListener.Outcome.TIMED_OUT)) {
-            deliver(() -> mapper.notGranted(error), () -> {});
+            Entry blocker = place.blocker();
+            deliver(() -> mapper.notGranted(error, blocker), () -> {});
           }
         };
     if (error == null) {

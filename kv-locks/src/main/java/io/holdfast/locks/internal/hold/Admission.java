@@ -1,8 +1,10 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.locks.internal.session.Session;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The callers of one client that wait for locks. Confined to the session's mailbox. */
 public final class Admission {
@@ -16,6 +18,11 @@ public final class Admission {
      * ticket for the caller.
      */
     void leave(Runnable removed);
+
+    /** Returns the last hold that was seen to block the caller, also after it has left, or null. */
+    default @Nullable Entry blocker() {
+      return null;
+    }
   }
 
   final Session session;

@@ -1,5 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.Entry;
+
 /** Receives the progress of one attempt, which can also end with a restart. */
 public interface AttemptListener extends Caller {
   /** Called when the attempt lost its ticket or lease. A new attempt may succeed. */
@@ -11,6 +13,9 @@ public interface AttemptListener extends Caller {
    * long hold.
    */
   default void missed() {}
+
+  /** Reports another's hold, which a read of the attempt has found. */
+  default void sawHolder(Entry hold) {}
 
   /** Returns whether the ticket works for any of the client's callers, as in an overload. */
   default boolean isShared() {

@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.kv.Entry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,13 +36,13 @@ final class CallerQueue {
   private final Admission admission;
   private final Acquisition.Request firstRequest;
   private final Consumer<CallerQueue> onEmpty;
-  private final Set<Entry> callers = new LinkedHashSet<>();
+  private final Set<Waiter> callers = new LinkedHashSet<>();
 
   /**
    * The callers that wait for room among the client's requests, and know nothing about the lock
    * yet.
    */
-  private final Set<Entry> unsent = new LinkedHashSet<>();
+  private final Set<Waiter> unsent = new LinkedHashSet<>();
 
   /** The misses since the queue last {@linkplain #hasRecovered recovered}. */
   private int misses;
@@ -52,6 +53,15 @@ final class CallerQueue {
   // How long the last caller that gave up as the oldest had waited, and its timeout.
   private long lastWaitNanos;
   private long lastTimeoutNanos;
+
+  /** The number of callers that have entered. */
+  private long entered;
+
+  /** The last hold that any loop has read. Most callers send no read of their own. */
+  private @Nullable Entry blocker;
+
+  /** The number of the first caller that entered after {@link #blocker} was seen to end. */
+  private long firstUnblocked;
 
   /** Null until an overload begins. */
   private @Nullable SharedLoops shared;
@@ -64,19 +74,19 @@ final class CallerQueue {
   }
 
   Admission.Place enter(Acquisition.Request request, Caller caller) {
-    var entry = new Entry(request, caller);
-    callers.add(entry);
+    var waiter = new Waiter(request, caller);
+    callers.add(waiter);
     if (shared == null) {
-      entry.ownLoop.start();
-      if (entry.ownLoop.isUnsent()) {
-        unsent.add(entry);
+      waiter.ownLoop.start();
+      if (waiter.ownLoop.isUnsent()) {
+        unsent.add(waiter);
       }
     } else {
       shared.refill();
       // The overload shows that the lock is contended, so the caller needs no reply of its own.
       caller.queued();
     }
-    return entry;
+    return waiter;
   }
 
   /**
@@ -104,7 +114,18 @@ final class CallerQueue {
     if (misses >= MISSES_FOR_OVERLOAD && shared == null && anonymous != null) {
       shared = new SharedLoops(anonymous);
       unsent.clear();
-      List.copyOf(callers).forEach(entry -> entry.caller.queued());
+      List.copyOf(callers).forEach(waiter -> waiter.caller.queued());
+    }
+  }
+
+  private void noteBlocker(Entry hold) {
+    blocker = hold;
+    firstUnblocked = Long.MAX_VALUE;
+  }
+
+  private void noteEnd(boolean granted) {
+    if (granted) {
+      firstUnblocked = Math.min(firstUnblocked, entered);
     }
   }
 
@@ -112,26 +133,27 @@ final class CallerQueue {
     return admission.session.clock.nanos();
   }
 
-  private Entry oldest() {
+  private Waiter oldest() {
     return callers.iterator().next();
   }
 
-  private Caller remove(Entry entry) {
-    callers.remove(entry);
-    unsent.remove(entry);
+  private Caller remove(Waiter waiter) {
+    callers.remove(waiter);
+    unsent.remove(waiter);
     if (callers.isEmpty()) {
       onEmpty.accept(this);
     }
-    return entry.caller;
+    return waiter.caller;
   }
 
   /** One caller, and the owner of its loop until the loops are shared. */
-  private final class Entry implements Admission.Place, AcquireLoop.Owner {
+  private final class Waiter implements Admission.Place, AcquireLoop.Owner {
     final Caller caller;
     final AcquireLoop ownLoop;
     private final long enteredNanos = nanos();
+    private final long number = entered++;
 
-    Entry(Acquisition.Request request, Caller caller) {
+    Waiter(Acquisition.Request request, Caller caller) {
       this.caller = caller;
       this.ownLoop = new AcquireLoop(admission, request, this);
     }
@@ -155,6 +177,11 @@ final class CallerQueue {
         lastGiveUpNanos = wasOldest ? nanos() : lastGiveUpNanos;
         shared.trim(removed);
       }
+    }
+
+    @Override
+    public @Nullable Entry blocker() {
+      return number < firstUnblocked ? blocker : null;
     }
 
     /**
@@ -191,11 +218,17 @@ final class CallerQueue {
       // The reply holds for the callers that have sent nothing yet too.
       var behind = List.copyOf(unsent);
       unsent.clear();
-      behind.forEach(entry -> entry.caller.queued());
+      behind.forEach(waiter -> waiter.caller.queued());
+    }
+
+    @Override
+    public void sawHolder(Entry hold) {
+      noteBlocker(hold);
     }
 
     @Override
     public Caller ended(AcquireLoop loop, boolean granted) {
+      noteEnd(granted);
       return remove(this);
     }
   }
@@ -209,9 +242,9 @@ final class CallerQueue {
     /** Takes over the callers' loops, whose tickets keep their positions in the store. */
     SharedLoops(Acquisition.Request anonymous) {
       this.anonymous = anonymous;
-      for (Entry entry : callers) {
-        entry.ownLoop.passTo(this);
-        loops.add(entry.ownLoop);
+      for (Waiter waiter : callers) {
+        waiter.ownLoop.passTo(this);
+        loops.add(waiter.ownLoop);
       }
     }
 
@@ -237,7 +270,13 @@ final class CallerQueue {
     }
 
     @Override
+    public void sawHolder(Entry hold) {
+      noteBlocker(hold);
+    }
+
+    @Override
     public Caller ended(AcquireLoop loop, boolean granted) {
+      noteEnd(granted);
       loops.remove(loop);
       Caller caller = remove(granted ? nextHolder() : oldest());
       refill();
@@ -245,14 +284,14 @@ final class CallerQueue {
     }
 
     /** Returns the oldest caller that will stay to use the lock, or else the newest. */
-    private Entry nextHolder() {
+    private Waiter nextHolder() {
       long now = nanos();
       var each = callers.iterator();
-      Entry entry = each.next();
-      while (each.hasNext() && entry.isAboutToLeave(now)) {
-        entry = each.next();
+      Waiter waiter = each.next();
+      while (each.hasNext() && waiter.isAboutToLeave(now)) {
+        waiter = each.next();
       }
-      return entry;
+      return waiter;
     }
   }
 }

@@ -27,7 +27,7 @@ public final class ReadWriteHolds {
   private static String indexKey(HeldLock held) {
     String key = held.keys().lock();
     int id = key.lastIndexOf('.') + 1;
-    return key.substring(0, id) + held.requester().digits() + key.substring(id);
+    return key.substring(0, id) + held.requester().id().digits() + key.substring(id);
   }
 
   /** Returns the requester's active hold under the prefix {@code holders}, or null. */

@@ -14,6 +14,7 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LeasedKey;
 import io.holdfast.locks.internal.protocol.PlainRecord;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.util.ArrayDeque;
@@ -111,7 +112,12 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     LeasedKey record =
         plain
             ? new PlainRecord(
-                key, session.newId(), member.value(), session.options, session.marksExpiry())
+                key,
+                session.newId(),
+                member.value(),
+                session.options,
+                Requester.ANONYMOUS,
+                session.marksExpiry())
             : client.newRecord(session.options.leaseTtl(), Purpose.MEMBER);
     SessionLease lease = session.createLease(record);
     current = lease;

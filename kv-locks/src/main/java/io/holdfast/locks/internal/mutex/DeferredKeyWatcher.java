@@ -30,12 +30,13 @@ final class DeferredKeyWatcher extends KeyWatcher {
       Session session,
       LockKeys keys,
       String ticket,
+      Consumer<Entry> onHolder,
       Runnable onPoll,
       Consumer<Entry> onChange,
       Runnable onGap) {
     super(session, onChange, onPoll, onGap);
     this.ticket = ticket;
-    this.probe = new HolderLeaseProbe(session, keys, ticket);
+    this.probe = new HolderLeaseProbe(session, keys, ticket, onHolder);
   }
 
   /** Waits for a change of {@code key} after {@code revision}. */

@@ -6,6 +6,7 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +23,14 @@ final class HolderLeaseProbe {
   private final Session session;
   private final LockKeys keys;
   private final String ticket;
+  private final Consumer<Entry> onHolder;
 
-  HolderLeaseProbe(Session session, LockKeys keys, String ticket) {
+  /** Creates a probe that passes the lock's entry, whenever it reads one, to {@code onHolder}. */
+  HolderLeaseProbe(Session session, LockKeys keys, String ticket, Consumer<Entry> onHolder) {
     this.session = session;
     this.keys = keys;
     this.ticket = ticket;
+    this.onHolder = onHolder;
   }
 
   /**
@@ -43,6 +47,9 @@ final class HolderLeaseProbe {
   private void found(Listing<Entry> found, Duration wait, Runnable onExpiring) {
     Entry lock = entry(found, keys.lock());
     Entry mine = entry(found, ticket);
+    if (lock != null) {
+      onHolder.accept(lock);
+    }
     if (lock == null || mine == null || lock.owner().isEmpty()) {
       onExpiring.run();
     } else if (lock.revision() < mine.revision()) {

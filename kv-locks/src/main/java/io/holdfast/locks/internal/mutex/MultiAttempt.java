@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.mutex;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Transaction;
@@ -127,8 +128,15 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   public void cancel(Runnable sealed) {
     requests.end();
     // Without pending attempts, the multi-lock waits for its next mutex.
+    boolean waiting = pending.isEmpty();
     var unsealed = new ArrayList<>(pending);
-    next.leave(pending.isEmpty() ? sealed : () -> {});
+    Admission.Place left = next;
+    left.leave(() -> {
+      reportBlocker(left);
+      if (waiting) {
+        sealed.run();
+      }
+    });
     for (var each : pending) {
       each.cancel(() -> {
         unsealed.remove(each);
@@ -140,6 +148,13 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
     pending.clear();
     request.taken().forEach(HeldLock::releaseUnclaimed);
     request.taken().clear();
+  }
+
+  private void reportBlocker(Admission.Place place) {
+    Entry blocker = place.blocker();
+    if (blocker != null) {
+      listener.sawHolder(blocker);
+    }
   }
 
   @Override

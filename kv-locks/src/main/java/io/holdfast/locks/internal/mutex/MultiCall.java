@@ -8,7 +8,7 @@ import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class MultiCall<T> {
   MultiCall(
       HoldRegistry registry,
       List<LockKeys> locks,
-      RequesterId requester,
+      Requester requester,
       Duration timeout,
       Function<MultiHold, T> wrap,
       Start<T> start) {

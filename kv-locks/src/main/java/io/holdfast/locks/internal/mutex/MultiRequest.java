@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.mutex;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.locks.MultiHold;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
@@ -9,8 +10,9 @@ import io.holdfast.locks.internal.hold.AttemptListener;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
+import io.holdfast.locks.internal.protocol.HolderText;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,7 @@ final class MultiRequest implements Acquisition.Request {
   private final HoldRegistry registry;
   private final List<LockKeys> locks;
   private final boolean queueing;
-  private final RequesterId requester;
+  private final Requester requester;
 
   private final List<HeldLock> taken = new ArrayList<>();
 
@@ -36,8 +38,7 @@ final class MultiRequest implements Acquisition.Request {
    * @param locks the mutexes, in acquisition order
    * @param queueing whether to wait for unavailable mutexes
    */
-  MultiRequest(
-      HoldRegistry registry, List<LockKeys> locks, boolean queueing, RequesterId requester) {
+  MultiRequest(HoldRegistry registry, List<LockKeys> locks, boolean queueing, Requester requester) {
     this.registry = registry;
     this.locks = locks;
     this.queueing = queueing;
@@ -52,7 +53,7 @@ final class MultiRequest implements Acquisition.Request {
 
   private MultiHold withTaken(MutexHandle last) {
     taken.add((HeldLock) last);
-    taken.forEach(held -> registry.threadHolds().addMultiLockPart(held, requester));
+    taken.forEach(held -> registry.threadHolds().addMultiLockPart(held, requester.id()));
     return HeldLocks.of(registry.session(), taken);
   }
 
@@ -70,7 +71,7 @@ final class MultiRequest implements Acquisition.Request {
   }
 
   @Override
-  public RequesterId requester() {
+  public Requester requester() {
     return requester;
   }
 
@@ -102,6 +103,11 @@ final class MultiRequest implements Acquisition.Request {
   @Override
   public String blockedReason() {
     return "'" + waitedFor.name() + "' is held by another owner or has earlier waiters";
+  }
+
+  @Override
+  public String blockedBy(Entry hold) {
+    return "'" + LockKeys.name(hold.key()) + "' " + HolderText.blocked(hold);
   }
 
   @Override

@@ -66,6 +66,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
             session,
             keys,
             ticketKey,
+            this::sawHolder,
             this::refresh,
             this::onChange,
             () -> requests.retryLater(this::refresh));
@@ -247,6 +248,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
       queuedAt(mine.revision());
     } else {
       if (lock != null) {
+        sawHolder(lock);
         session.foreign.check(keys, lock);
       } else if (predecessor != null && isActive()) {
         // No release will hand a free lock over.

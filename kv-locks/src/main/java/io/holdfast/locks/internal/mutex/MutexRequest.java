@@ -9,7 +9,7 @@ import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.session.Session;
 import java.util.List;
 
@@ -21,7 +21,7 @@ import java.util.List;
  * @param times the minimum and maximum hold times
  */
 record MutexRequest(
-    LockKeys keys, Bytes value, boolean queueing, HoldTimes times, RequesterId requester)
+    LockKeys keys, Bytes value, boolean queueing, HoldTimes times, Requester requester)
     implements ExclusiveRequest {
   @Override
   public String name() {
@@ -47,7 +47,7 @@ record MutexRequest(
 
   @Override
   public Acquisition.Request anonymous() {
-    return new MutexRequest(keys, value, queueing, times, RequesterId.UNKNOWN);
+    return new MutexRequest(keys, value, queueing, times, Requester.ANONYMOUS);
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.holdfast.locks.MultiLock;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -45,12 +45,12 @@ public final class OrderedMultiLock implements MultiLock {
     if (Acquirer.queues(timeout)) {
       locks.forEach(keys -> registry.threadHolds().checkMayWait(keys.name()));
     }
-    return new MultiCall<>(registry, locks, RequesterId.thisThread(), timeout, wrap, start).await();
+    return new MultiCall<>(registry, locks, Requester.blocking(), timeout, wrap, start).await();
   }
 
   private <T> CompletableFuture<T> async(
       Duration timeout, Function<MultiHold, T> wrap, MultiCall.Start<T> start) {
-    return new MultiCall<>(registry, locks, RequesterId.UNKNOWN, timeout, wrap, start).future();
+    return new MultiCall<>(registry, locks, Requester.async(), timeout, wrap, start).future();
   }
 
   @Override

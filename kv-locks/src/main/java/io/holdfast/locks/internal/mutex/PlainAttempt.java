@@ -117,9 +117,10 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     var record =
         new PlainRecord(
             keys.lock(),
-            session.newId(request.requester()),
+            session.newId(request.requester().id()),
             request.value(),
             session.options,
+            request.requester(),
             session.marksExpiry());
     record.replacing(copy == null ? 0 : copy.lockMarker());
     var lease = session.createLease(record);
@@ -244,9 +245,10 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     var record =
         new PlainRecord(
             ticketKey,
-            session.newId(request.requester()),
+            session.newId(request.requester().id()),
             Bytes.EMPTY,
             session.options,
+            request.requester(),
             session.marksExpiry());
     var lease = session.createLease(record);
     ticket = lease;
@@ -329,6 +331,9 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     }
     var line = QueueSnapshot.byPosition(found, keys, ticketKey);
     Entry before = line.before();
+    if (line.lock() != null) {
+      listener.sawHolder(line.lock());
+    }
     if (line.mine() == null) {
       // The ticket was removed or is not visible yet; verifying its lease decides.
       ready(ticket).verify();

@@ -13,7 +13,7 @@ import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LockView;
 import io.holdfast.locks.internal.hold.ThreadHolds;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +63,7 @@ public final class QueuedMutex implements Mutex {
     return new QueuedMutex(registry, keys, value, times.atLeast(name(), shortest));
   }
 
-  private Acquisition.Request request(RequesterId requester, Duration timeout) {
+  private Acquisition.Request request(Requester requester, Duration timeout) {
     return new MutexRequest(keys, value, Acquirer.queues(timeout), times, requester);
   }
 
@@ -72,22 +72,22 @@ public final class QueuedMutex implements Mutex {
     if (Acquirer.queues(timeout)) {
       registry.threadHolds().checkMayWait(name());
     }
-    return request(RequesterId.thisThread(), timeout);
+    return request(Requester.blocking(), timeout);
   }
 
   @Override
   public CompletableFuture<MutexHandle> acquireAsync(Duration timeout) {
-    return acquirer.acquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
+    return acquirer.acquireAsync(request(Requester.async(), timeout), timeout);
   }
 
   @Override
   public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout) {
-    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
+    return acquirer.tryAcquireAsync(request(Requester.async(), timeout), timeout);
   }
 
   @Override
   public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync() {
-    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, Duration.ZERO));
+    return acquirer.tryAcquireAsync(request(Requester.async(), Duration.ZERO));
   }
 
   @Override

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param owner the display name of the client
  * @param value the application's value
  * @param purpose what the lock is for
+ * @param origin where it was requested
  */
 public record LockRecord(
-    String attempt, LeaseRef lease, String owner, Bytes value, Purpose purpose) {
+    String attempt, LeaseRef lease, String owner, Bytes value, Purpose purpose, Origin origin) {
   private static final String ATTEMPT = LockLayout.ATTEMPT;
   private static final String LEASE = "Lock-Lease";
   private static final String OWNER = LockLayout.OWNER;
@@ -37,6 +38,11 @@ public record LockRecord(
   private static final String SINCE = "Lock-Since";
   private static final String RESTING = "Lock-Resting";
   private static final String GRANTED = "Lock-Granted";
+
+  /** Creates a record without an origin. */
+  public LockRecord(String attempt, LeaseRef lease, String owner, Bytes value, Purpose purpose) {
+    this(attempt, lease, owner, value, purpose, Origin.UNKNOWN);
+  }
 
   /** Creates the record of a client with these options. */
   public static LockRecord of(String attempt, LeaseRef lease, LocksOptions options, Bytes value) {
@@ -49,7 +55,12 @@ public record LockRecord(
 
   /** Returns this record with another value. */
   public LockRecord withValue(Bytes next) {
-    return new LockRecord(attempt, lease, owner, next, purpose);
+    return new LockRecord(attempt, lease, owner, next, purpose, origin);
+  }
+
+  /** Returns this record with another origin. */
+  public LockRecord withOrigin(Origin next) {
+    return new LockRecord(attempt, lease, owner, value, purpose, next);
   }
 
   /** Decodes an entry. Returns null for a marker or an entry that no lock client wrote. */
@@ -69,7 +80,12 @@ public record LockRecord(
               : LeaseRef.parse(headers.first(LEASE).orElse(""));
       String owner = LockKeys.decode(headers.first(OWNER).orElse(""));
       return new LockRecord(
-          attempt, lease, owner, entry.value(), Purpose.in(headers).orElse(Purpose.LOCK));
+          attempt,
+          lease,
+          owner,
+          entry.value(),
+          Purpose.in(headers).orElse(Purpose.LOCK),
+          Origin.in(headers));
     } catch (HoldfastException foreign) {
       return null;
     }
@@ -165,6 +181,7 @@ public record LockRecord(
   /** Describes the holder of a live lock entry. */
   public static LockStatus.Holder holder(Entry lock) {
     var record = of(lock);
+    Origin origin = record == null ? Origin.UNKNOWN : record.origin;
     return new LockStatus.Holder(
         record == null ? "" : record.owner,
         lock.headers().first(HOST).map(LockKeys::decode).orElse(""),
@@ -172,7 +189,10 @@ public record LockRecord(
         lock.value(),
         lock.owner(),
         Grant.of(lock).since().orElse(lock.created()),
-        grip(lock));
+        grip(lock),
+        origin.application(),
+        origin.thread(),
+        origin.trace());
   }
 
   private static LockStatus.Grip grip(Entry lock) {
@@ -250,7 +270,7 @@ public record LockRecord(
   }
 
   private Headers headers() {
-    return purpose.addTo(
+    var required =
         Headers.of(
             ATTEMPT,
             attempt,
@@ -259,6 +279,7 @@ public record LockRecord(
             OWNER,
             LockKeys.encode(owner),
             HOST,
-            LockKeys.encode(HostLabel.HERE)));
+            LockKeys.encode(HostLabel.HERE));
+    return origin.addTo(purpose.addTo(required));
   }
 }

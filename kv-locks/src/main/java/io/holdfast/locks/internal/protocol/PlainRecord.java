@@ -25,6 +25,7 @@ public final class PlainRecord implements LeasedKey {
   private final String id;
   private final String owner;
   private final Purpose purpose;
+  private final Origin origin;
   private final Duration ttl;
   private final boolean purge;
   private Bytes value;
@@ -52,12 +53,19 @@ public final class PlainRecord implements LeasedKey {
    *     leaves another marker when it expires. NATS 2.9.10 drops events from wildcard watches on a
    *     purge.
    */
-  public PlainRecord(String key, String id, Bytes value, LocksOptions options, boolean purge) {
+  public PlainRecord(
+      String key,
+      String id,
+      Bytes value,
+      LocksOptions options,
+      Requester requester,
+      boolean purge) {
     this.purge = purge;
     this.key = key;
     this.id = id;
     this.owner = options.owner();
     this.purpose = LockRecord.purposeOf(options);
+    this.origin = Origin.of(options, requester);
     this.ttl = options.leaseTtl();
     this.value = value;
     this.accepted = value;
@@ -157,7 +165,7 @@ public final class PlainRecord implements LeasedKey {
   @Override
   public WriteOptions options(long number, long created) {
     return WriteOptions.DEFAULT.headers(
-        purpose.addTo(LockRecord.ownLease(id, owner, number, created)));
+        origin.addTo(purpose.addTo(LockRecord.ownLease(id, owner, number, created))));
   }
 
   @Override

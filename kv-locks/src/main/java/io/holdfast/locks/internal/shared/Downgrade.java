@@ -10,7 +10,7 @@ import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.hold.QueuedAttempt;
 import io.holdfast.locks.internal.protocol.HoldKeys;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
@@ -36,7 +36,7 @@ final class Downgrade extends QueuedAttempt {
 
   /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
   record Request(
-      SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times, RequesterId requester)
+      SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times, Requester requester)
       implements Acquisition.Request {
 
     @Override

@@ -14,6 +14,7 @@ import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.time.Duration;
@@ -59,7 +60,7 @@ class QueuedAccess implements Acquirable {
   /** Throws if the requester would wait for its own hold. */
   void checkMayWait(RequesterId requester) {}
 
-  private Acquisition.Request request(RequesterId requester, Duration timeout) {
+  private Acquisition.Request request(Requester requester, Duration timeout) {
     DeferredRelease kept =
         holders.equals(keys.readers()) ? DeferredRelease.find(registry, keys.writers()) : null;
     if (kept != null) {
@@ -71,9 +72,9 @@ class QueuedAccess implements Acquirable {
 
   /** Creates the request of a blocking call. */
   private Acquisition.Request blocking(Duration timeout) {
-    var requester = RequesterId.thisThread();
+    var requester = Requester.blocking();
     if (Acquirer.queues(timeout)) {
-      checkMayWait(requester);
+      checkMayWait(requester.id());
     }
     return request(requester, timeout);
   }
@@ -109,17 +110,17 @@ class QueuedAccess implements Acquirable {
 
   @Override
   public final CompletableFuture<Hold> acquireAsync(Duration timeout) {
-    return acquirer.acquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
+    return acquirer.acquireAsync(request(Requester.async(), timeout), timeout);
   }
 
   @Override
   public final CompletableFuture<Optional<Hold>> tryAcquireAsync() {
-    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, Duration.ZERO));
+    return acquirer.tryAcquireAsync(request(Requester.async(), Duration.ZERO));
   }
 
   @Override
   public final CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout) {
-    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
+    return acquirer.tryAcquireAsync(request(Requester.async(), timeout), timeout);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.shared;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.Acquirable;
@@ -165,7 +166,7 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
     }
 
     @Override
-    public T notGranted(@Nullable Throwable lastError) {
+    public T notGranted(@Nullable Throwable lastError, @Nullable Entry blocker) {
       if (lastError == null) {
         throw lost(writer);
       }

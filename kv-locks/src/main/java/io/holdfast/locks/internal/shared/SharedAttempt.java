@@ -261,6 +261,9 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
     Entry ahead = line.ahead();
     nextToEnter = ahead == null && admission.admits(line.blockers() - 1);
     noWriterBefore = line.noWriterBefore();
+    if (blocker != null && blocker.key().startsWith(keys.held())) {
+      sawHolder(blocker);
+    }
     if (previous != null && LockRecord.isForeignTicket(previous)) {
       remove(previous);
     } else if (ahead != null && LockRecord.isForeignTicket(ahead)) {

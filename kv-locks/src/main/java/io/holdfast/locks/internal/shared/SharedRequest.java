@@ -1,12 +1,14 @@
 package io.holdfast.locks.internal.shared;
 
+import io.holdfast.kv.Entry;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
 import io.holdfast.locks.internal.hold.ExclusiveRequest;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
-import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.HolderText;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import java.util.List;
@@ -24,7 +26,7 @@ record SharedRequest(
     AdmissionRule admission,
     HoldTimes times,
     boolean queueing,
-    RequesterId requester)
+    Requester requester)
     implements ExclusiveRequest {
   @Override
   public String name() {
@@ -42,6 +44,11 @@ record SharedRequest(
   }
 
   @Override
+  public String blockedBy(Entry hold) {
+    return blockedReason() + "; it " + HolderText.blocked(hold);
+  }
+
+  @Override
   public @Nullable String exclusiveKey() {
     return holders.equals(keys.writers()) ? holders : null;
   }
@@ -56,7 +63,7 @@ record SharedRequest(
   public Acquisition.@Nullable Request anonymous() {
     return holders.equals(keys.readers())
         ? null
-        : new SharedRequest(keys, holders, admission, times, queueing, RequesterId.UNKNOWN);
+        : new SharedRequest(keys, holders, admission, times, queueing, Requester.ANONYMOUS);
   }
 
   @Override

@@ -10,13 +10,16 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.protocol.HostLabel;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +39,7 @@ import org.springframework.context.event.EventListener;
 class AnnotationOptionsTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final List<String> observed = new CopyOnWriteArrayList<>();
+  private static final Map<String, String> lastSpan = new ConcurrentHashMap<>();
   private static ConfigurableApplicationContext context;
   private static Service service;
   private static Locks locks;
@@ -101,6 +105,8 @@ class AnnotationOptionsTest {
     @Override
     public void onStop(Observation.Context wait) {
       wait.getLowCardinalityKeyValues().forEach(tag -> observed.add(tag.getValue()));
+      lastSpan.clear();
+      wait.getHighCardinalityKeyValues().forEach(tag -> lastSpan.put(tag.getKey(), tag.getValue()));
     }
   }
 
@@ -115,7 +121,8 @@ class AnnotationOptionsTest {
 
   @BeforeAll
   static void start() {
-    context = Applications.start(Beans.class, Applications.MEMORY);
+    context =
+        Applications.start(Beans.class, Applications.MEMORY, "spring.application.name=billing");
     service = context.getBean(Service.class);
     locks = context.getBean(Locks.class);
   }
@@ -175,6 +182,18 @@ class AnnotationOptionsTest {
     other.close();
     assertEquals(
         List.of("waiting", "item:#{#id}", "granted", "waiting", "item:#{#id}", "busy"), observed);
+  }
+
+  @Test
+  void shouldNameTheLockAndItsHolderInTheSpan() throws Exception {
+    try (var _ = locks.mutex("item:3").acquire(LONG)) {
+      assertThrows(LockTimeoutException.class, () -> service.item(3, () -> 1));
+    }
+
+    assertEquals("item:3", lastSpan.get("lock"));
+    assertEquals("billing", lastSpan.get("holder.application"));
+    assertEquals(Thread.currentThread().getName(), lastSpan.get("holder.thread"));
+    assertEquals(HostLabel.HERE, lastSpan.get("holder.host"));
   }
 
   @Test

@@ -73,7 +73,8 @@ public class HoldfastAutoConfiguration {
       HoldfastProperties properties,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObservationRegistry> observations,
-      ConfigurableBeanFactory beans) {
+      ConfigurableBeanFactory beans,
+      Environment environment) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
     // Looked up on first use, because its handlers may depend on a recipe.
     var registry =
@@ -81,6 +82,7 @@ public class HoldfastAutoConfiguration {
     var options =
         LocksOptions.on(scheduler)
             .owner(properties.ownerOrDefault())
+            .application(environment.getProperty("spring.application.name", ""))
             .leaseTtl(properties.leaseTtl())
             .taskWrapper(new TaskObservations(registry));
     MeterRegistry metered = meters.getIfUnique();

@@ -10,7 +10,6 @@ import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.store.StartPhase;
-import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,18 +42,18 @@ final class LockRequests {
 
   /** Blocks for the lock. Returns null if the call is to be skipped. */
   @Nullable Grant acquire(LockDeclaration declared, Grant.Key key) {
-    Observation wait = observe(declared);
+    WaitObservation wait = observe(declared, key);
     try {
       Locks client = locks.obtain();
       Optional<? extends Hold> granted =
           DirectLocks.forAnnotation(() -> declared.acquire(client, key.name()));
-      wait.lowCardinalityKeyValue("outcome", granted.isPresent() ? "granted" : "busy");
+      granted.ifPresentOrElse(wait::granted, wait::busy);
       return granted.map(hold -> own(hold, key)).orElse(null);
     } catch (InterruptedException e) {
       throw interrupted(key, e);
     } catch (RuntimeException e) {
       RuntimeException failure = withPoolAdvice(e);
-      failed(wait, failure);
+      wait.failed(failure);
       throw failure;
     } finally {
       wait.stop();
@@ -70,7 +69,8 @@ final class LockRequests {
           timeout.getMessage()
               + "; this call waited inside a transaction, and such waiters can use up the"
               + " connection pool that the holder needs: take the lock before the transaction begins";
-      return new LockTimeoutException(message, timeout.lock(), timeout.timeout(), null);
+      return new LockTimeoutException(
+          message, timeout.lock(), timeout.timeout(), null, timeout.holder().orElse(null));
     }
     return failure;
   }
@@ -80,17 +80,19 @@ final class LockRequests {
     Locks client = locks.obtain();
     CompletableFuture<? extends Hold> request =
         DirectLocks.forAnnotation(() -> declared.acquireAsync(client, key.name()));
-    Observation wait = observe(declared);
+    WaitObservation wait = observe(declared, key);
     var granted = new CompletableFuture<Grant>();
     Futures.whenDone(granted, () -> request.cancel(false));
     var _ =
         request.whenComplete((hold, error) -> {
           if (error != null) {
-            failed(wait, Waiting.causeOf(error)).stop();
+            wait.failed(Waiting.causeOf(error));
+            wait.stop();
             granted.completeExceptionally(Waiting.causeOf(error));
             return;
           }
-          wait.lowCardinalityKeyValue("outcome", "granted").stop();
+          wait.granted(hold);
+          wait.stop();
           Grant grant = own(hold, key);
           if (!granted.complete(grant)) {
             grant.exitInBackground();
@@ -104,19 +106,7 @@ final class LockRequests {
     return Grant.owning(hold, key);
   }
 
-  private Observation observe(LockDeclaration declared) {
-    return Observation.createNotStarted("holdfast.lock.wait", observations.get())
-        .lowCardinalityKeyValue("name", declared.annotation().name())
-        // The meter of waits in progress takes its tags at the start.
-        .lowCardinalityKeyValue("outcome", "waiting")
-        .start()
-        .lowCardinalityKeyValue("outcome", "failed");
-  }
-
-  private static Observation failed(Observation wait, Throwable failure) {
-    if (failure instanceof LockTimeoutException timeout && timeout.isBusy()) {
-      wait.lowCardinalityKeyValue("outcome", "busy");
-    }
-    return wait.error(failure);
+  private WaitObservation observe(LockDeclaration declared, Grant.Key key) {
+    return new WaitObservation(observations.get(), declared.annotation().name(), key.name());
   }
 }

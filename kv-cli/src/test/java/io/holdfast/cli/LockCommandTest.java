@@ -48,6 +48,32 @@ class LockCommandTest {
   }
 
   @Test
+  void shouldFindALockInAnyBucketButNoLeadership() throws Exception {
+    try (var billing =
+            Locks.on(
+                lock.store(), options -> options.bucket("locks-billing").application("billing"));
+        var elections =
+            Locks.on(lock.store(), options -> options.bucket("votes").purpose("election"));
+        var _ = billing.mutex("customer:42").acquire(LONG);
+        var _ = elections.mutex("leader").acquire(LONG)) {
+      String origin =
+          " (application billing, thread " + Thread.currentThread().getName() + ") holds it";
+      for (String printed : List.of(lock.done("why", "customer:42"), lock.done("ls"))) {
+        assertTrue(printed.startsWith("customer:42 in bucket locks-billing"), printed);
+        assertTrue(printed.contains(origin) && !printed.contains("leader"), printed);
+      }
+      for (String json :
+          List.of(lock.done("why", "customer:42", "--json"), lock.done("ls", "--json"))) {
+        assertTrue(json.contains("\"bucket\":\"locks-billing\""), json);
+        assertTrue(json.contains("\"application\":\"billing\""), json);
+      }
+      assertTrue(lock.done("why", "other").endsWith("\nbuckets searched: locks-billing, votes\n"));
+      assertTrue(lock.done("ls", "--bucket=votes").matches("leader +pid-.*\n"), lock::printed);
+      lock.refused(ExitCode.REFUSED, "in bucket 'locks'", "evict", "customer:42");
+    }
+  }
+
+  @Test
   void shouldNotAdviseCreatingAMissingLockBucketByHand() {
     lock.refused(
         ExitCode.REFUSED,
@@ -58,7 +84,9 @@ class LockCommandTest {
 
   @Test
   void shouldShowTheWaitChainAndDetectADeadlock() throws Exception {
-    assertEquals("orders: it is free, 0 waiting\n", lock.done("why", "orders"));
+    assertEquals(
+        "orders: it is free, 0 waiting\nbuckets searched: none found\n",
+        lock.done("why", "orders"));
     var thread = Executors.newSingleThreadExecutor();
     try {
       thread.submit(() -> locks.mutex("orders").acquire(LONG)).get();

@@ -90,7 +90,8 @@ public final class ElectCommand implements Callable<Integer> {
         .putIfAbsent("org.slf4j.simpleLogger.log.io.holdfast.election.internal.TermLoop", "error");
     try (var scheduler = ThreadScheduler.create("holdfast-elect");
         var store = client.connect(scheduler);
-        var elections = Elections.on(store, lease.options(scheduler))) {
+        var elections =
+            Elections.on(store, lease.options(scheduler, client.defaultBucket(Elections.BUCKET)))) {
       return run(elections, name, scheduler);
     }
   }

@@ -1,10 +1,14 @@
 package io.holdfast.cli.held;
 
+import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
@@ -13,7 +17,9 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -33,14 +39,18 @@ public abstract class InspectCommand implements Callable<Integer> {
   @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
-      description = "Bucket to inspect (default: ${DEFAULT-VALUE}).")
-  private String bucket;
+      description =
+          "Bucket to inspect. By default, 'lock ls' and 'lock why' search all, and other commands use"
+              + " locks or elections; with the login of 'cluster add-app', its own.")
+  private @Nullable String named;
+
+  private final String recipeBucket;
 
   private @Nullable KeyValueStore connected;
 
-  /** Creates a command that inspects {@code bucket} by default. */
-  protected InspectCommand(String bucket) {
-    this.bucket = bucket;
+  /** Creates a command for the recipe with this default bucket. */
+  protected InspectCommand(String recipeBucket) {
+    this.recipeBucket = recipeBucket;
   }
 
   @Override
@@ -48,17 +58,25 @@ public abstract class InspectCommand implements Callable<Integer> {
     checkNothingBefore();
     try (var scheduler = ThreadScheduler.create("holdfast-inspect");
         var store = client.connect(scheduler);
-        var locks = Locks.on(store, LocksOptions.on(scheduler).bucket(bucket))) {
+        var locks = Locks.on(store, LocksOptions.on(scheduler).bucket(bucketName()))) {
       connected = store;
-      if (spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
-        bucket(); // Fail on a misspelled name instead of creating that bucket.
+      if (hasNamedBucket()) {
+        open(bucketName()); // Fail on a misspelled name instead of creating that bucket.
       }
       return with(locks);
     }
   }
 
-  /** Opens the inspected bucket. */
-  private Bucket bucket() throws InterruptedException {
+  protected final boolean hasNamedBucket() {
+    return named != null;
+  }
+
+  /** Returns the bucket of a command that does not search. */
+  protected final String bucketName() {
+    return named == null ? client.defaultBucket(recipeBucket) : named;
+  }
+
+  private Bucket open(String bucket) throws InterruptedException {
     try {
       return Objects.requireNonNull(connected).bucket(bucket);
     } catch (NotFoundException e) {
@@ -72,10 +90,52 @@ public abstract class InspectCommand implements Callable<Integer> {
 
   /** Lists entries without creating the bucket. A missing default bucket has none. */
   protected final List<Entry> entries(List<String> filters) throws InterruptedException {
+    return entries(bucketName(), filters);
+  }
+
+  /** Lists entries of a bucket. A missing one has none. */
+  protected final List<Entry> entries(String bucket, List<String> filters)
+      throws InterruptedException {
     try {
-      return bucket().entries(filters.toArray(String[]::new)).items();
+      return open(bucket).entries(filters.toArray(String[]::new)).items();
     } catch (NotFoundException _) {
       return List.of();
+    }
+  }
+
+  /**
+   * Lists entries by bucket: of the named one, or else of each lock bucket that the user may read.
+   *
+   * @throws UnauthorisedException if the user may read none
+   */
+  protected final Map<String, List<Entry>> search(List<String> filters)
+      throws InterruptedException {
+    if (hasNamedBucket()) {
+      return Map.of(bucketName(), entries(filters));
+    }
+    List<String> usual = StoreBuckets.usualNames(recipeBucket, client);
+    var buckets = StoreBuckets.all(Objects.requireNonNull(connected), usual);
+    if (buckets.coverage() == Coverage.NONE) {
+      return Map.of(bucketName(), entries(filters)); // Fails, and names the missing right.
+    } else if (buckets.coverage() == Coverage.SOME) {
+      warn(StoreBuckets.cannotList(usual));
+    }
+    var found = new TreeMap<String, List<Entry>>();
+    for (BucketConfig bucket : buckets.list()) {
+      if (LockLayout.canHoldLocks(bucket) || usual.contains(bucket.name())) {
+        try {
+          found.put(bucket.name(), entries(bucket.name(), filters));
+        } catch (UnauthorisedException _) {
+          warn("this user may not read the bucket '" + bucket.name() + "'");
+        }
+      }
+    }
+    return found;
+  }
+
+  private void warn(String text) {
+    if (!json) {
+      spec.commandLine().getErr().println("holdfast: " + text);
     }
   }
 

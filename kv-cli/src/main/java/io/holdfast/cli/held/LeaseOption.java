@@ -40,7 +40,8 @@ public final class LeaseOption {
   @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
-      description = "Bucket to use, created if missing (default: locks, or elections for elect).")
+      description =
+          "Bucket to use, created if missing (default: locks, or elections for elect; with the login of 'cluster add-app', its own).")
   private @Nullable String bucket;
 
   /**
@@ -59,9 +60,9 @@ public final class LeaseOption {
   }
 
   /** Returns lock options with this TTL. The caller must close {@code scheduler}. */
-  public LocksOptions options(Scheduler scheduler) {
+  public LocksOptions options(Scheduler scheduler, String defaultBucket) {
     var options = LocksOptions.on(scheduler).leaseTtl(ttl).safetyMargin(SAFETY_MARGIN);
-    return bucket == null ? options : options.bucket(bucket);
+    return options.bucket(bucket == null ? defaultBucket : bucket);
   }
 
   /** Returns how long the command may take to exit after the lock is lost, before SIGKILL. */

@@ -43,9 +43,7 @@ public abstract class SearchingCommand implements Callable<Integer> {
     List<String> usual = StoreBuckets.usualNames(defaultBucket, client);
     var buckets = StoreBuckets.all(store, usual);
     if (buckets.coverage() != Coverage.ALL) {
-      warn(
-          "this user may not list buckets; name any other than '%s' with --bucket"
-              .formatted(String.join("' and '", usual)));
+      warn(StoreBuckets.cannotList(usual));
     }
     return Optional.of(buckets).filter(found -> found.coverage() != Coverage.NONE);
   }

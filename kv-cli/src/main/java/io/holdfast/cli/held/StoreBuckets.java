@@ -35,6 +35,12 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverag
     return own.map(name -> List.of(bucket, bucket + "-" + name)).orElse(List.of(bucket));
   }
 
+  /** Returns the warning for a user whose search was limited to {@code usual}. */
+  static String cannotList(List<String> usual) {
+    return "this user may not list buckets; name any other than '%s' with --bucket"
+        .formatted(String.join("' and '", usual));
+  }
+
   /** Selects all buckets or, if the user may not list them, the readable ones of {@code usual}. */
   public static StoreBuckets all(KeyValueStore store, List<String> usual)
       throws InterruptedException {

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,8 +45,9 @@ final class LsCommand implements Callable<Integer> {
   @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
-      description = "Bucket to inspect, such as locks (default: ${DEFAULT-VALUE}).")
-  private String bucket = Leases.BUCKET;
+      description =
+          "Bucket to inspect, such as locks (default: leases; with the login of 'cluster add-app', its own).")
+  private @Nullable String named;
 
   @Override
   public Integer call() throws Exception {
@@ -68,10 +70,12 @@ final class LsCommand implements Callable<Integer> {
   }
 
   private List<Entry> entries(KeyValueStore store) throws InterruptedException {
+    String usual = client.defaultBucket(Leases.BUCKET);
+    String bucket = named == null ? usual : named;
     try {
       return withRenewalTimes(store.bucket(bucket));
     } catch (NotFoundException e) {
-      if (bucket.equals(Leases.BUCKET)) {
+      if (bucket.equals(usual)) {
         return List.of();
       }
       // The usual advice, 'kv add', would create a bucket that cannot store leases.

@@ -77,7 +77,9 @@ final class EvictCommand extends InspectCommand {
       lock.holders().forEach(holder -> targets.add(new Target(lock, holder)));
     }
     if (targets.isEmpty()) {
-      throw new NotFoundException("nobody holds lock '" + name + "'");
+      throw new NotFoundException(
+          "nobody holds lock '%s' in bucket '%s': 'holdfast lock why' searches the others, and --bucket selects one"
+              .formatted(name, bucketName()));
     }
     if (wanted != null) {
       return targets.stream()

@@ -1,5 +1,7 @@
 package io.holdfast.cli.lock;
 
+import static io.holdfast.locks.internal.protocol.HolderText.who;
+
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
@@ -31,10 +33,6 @@ final class HolderFormat {
           who(holder) + " released it early; it stays locked until its minimum hold time ends";
       case FOREIGN -> "its key was not written by a lock client, and blocks it until deleted";
     };
-  }
-
-  private static String who(LockStatus.Holder holder) {
-    return holder.host().isEmpty() ? holder.owner() : holder.owner() + " on " + holder.host();
   }
 
   /** Describes a lock's kind, its first holder and the number of its other holders and waiters. */
@@ -77,6 +75,18 @@ final class HolderFormat {
     Json.putValue(fields, ScheduleLabel.hide(holder.value()));
   }
 
+  private static void putOrigin(Map<String, Object> fields, LockStatus.Holder party) {
+    putIfKnown(fields, "application", party.application());
+    putIfKnown(fields, "thread", party.thread());
+    putIfKnown(fields, "trace", party.trace());
+  }
+
+  private static void putIfKnown(Map<String, Object> fields, String name, String value) {
+    if (!value.isEmpty()) {
+      fields.put(name, value);
+    }
+  }
+
   private static Map<String, Object> holderFields(LockEntry holder) {
     var fields = waiterFields(holder);
     fields.put("token", holder.details().token().toString());
@@ -97,6 +107,7 @@ final class HolderFormat {
     var fields = new Fields();
     fields.put("owner", ticket.owner());
     fields.put("host", ticket.host());
+    putOrigin(fields, ticket);
     fields.put("since", ticket.since().toString());
     if (!waiter.mode().isEmpty()) {
       fields.put("mode", waiter.mode());

@@ -124,7 +124,7 @@ public final class LockCommand implements Callable<Integer> {
     check();
     try (var scheduler = ThreadScheduler.create("holdfast-lock");
         var store = client.connect(scheduler);
-        var locks = Locks.on(store, lease.options(scheduler))) {
+        var locks = Locks.on(store, lease.options(scheduler, client.defaultBucket(Locks.BUCKET)))) {
       var child = new StartGate<ChildProcess>();
       var hook = ShutdownHook.register(child, lease.stopTimeout(), locks::close);
       try {

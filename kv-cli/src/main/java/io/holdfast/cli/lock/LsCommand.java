@@ -1,6 +1,5 @@
 package io.holdfast.cli.lock;
 
-import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
@@ -18,28 +17,30 @@ import picocli.CommandLine.Command;
     name = "ls",
     aliases = "list",
     description = "List the mutexes, read-write locks and semaphores that are in use.")
-final class LsCommand extends InspectCommand {
+final class LsCommand extends LockSearchCommand {
   private static final int MAX_SHOWN = 10;
-
-  LsCommand() {
-    super(Locks.BUCKET);
-  }
 
   @Override
   protected int with(Locks locks) throws InterruptedException {
-    for (LockState lock : new LockTable(entries(LockTable.FILTERS)).locks()) {
-      if (json()) {
-        var fields = HolderFormat.fields(lock);
-        fields.put("waiters", lock.waiters().stream().map(HolderFormat::waiterFields).toList());
-        out().println(Json.line(fields));
-      } else {
-        out().println(Table.NAMED.row(TerminalText.shown(lock.name()), HolderFormat.text(lock)));
-        print(lock.holders().stream().skip(1).toList(), HolderFormat::holder, "holders");
-        print(lock.waiters(), HolderFormat::waiter, "waiters");
-      }
-    }
+    search(LockTable.FILTERS)
+        .forEach((bucket, entries) ->
+            locksIn(bucket, new LockTable(entries)).forEach(lock -> print(bucket, lock)));
     out().flush();
     return ExitCode.DONE;
+  }
+
+  private void print(String bucket, LockState lock) {
+    if (json()) {
+      var fields = HolderFormat.fields(lock);
+      fields.put("waiters", lock.waiters().stream().map(HolderFormat::waiterFields).toList());
+      fields.put("bucket", bucket);
+      out().println(Json.line(fields));
+    } else {
+      String name = TerminalText.shown(lock.name()) + where(bucket);
+      out().println(Table.NAMED.row(name, HolderFormat.text(lock)));
+      print(lock.holders().stream().skip(1).toList(), HolderFormat::holder, "holders");
+      print(lock.waiters(), HolderFormat::waiter, "waiters");
+    }
   }
 
   private void print(List<LockEntry> parties, Function<LockEntry, String> text, String what) {

@@ -50,6 +50,12 @@ public final class ClientOptions {
     return Optional.ofNullable(login.user());
   }
 
+  /** Returns a recipe's default bucket, or the one that 'cluster add-app' gave this login. */
+  public String defaultBucket(String ofRecipe) {
+    String application = login.application();
+    return application == null ? ofRecipe : ofRecipe + "-" + application;
+  }
+
   /** Returns whether the client has credentials, in its options, its environment or a URL. */
   public boolean hasLogin() {
     return login.isSet() || url.contains("@");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
  */
 final class LoginOptions {
   /** Matches the name of each environment variable that these options read. */
-  static final String VARIABLES = "HOLDFAST_(USER|PASSWORD|TOKEN|NKEY|CREDS|JS_DOMAIN|TLS_.*)";
+  static final String VARIABLES = "HOLDFAST_(USER|APP|PASSWORD|TOKEN|NKEY|CREDS|JS_DOMAIN|TLS_.*)";
 
   @Option(
       names = "--user",
@@ -110,6 +110,15 @@ final class LoginOptions {
   /** Returns the name of the user who logs in, or null for another login method. */
   @Nullable String user() {
     return hasOtherLoginFlag() ? user : or(user, "HOLDFAST_USER");
+  }
+
+  /**
+   * Returns the application whose own buckets are the default, or null. The variable counts only
+   * for the user of that name, because it stays set when a shell loads another login.
+   */
+  @Nullable String application() {
+    String application = environmentUnless(false, "HOLDFAST_APP");
+    return application != null && application.equals(user()) ? application : null;
   }
 
   /** Returns whether a login is set. A client certificate counts as one. */

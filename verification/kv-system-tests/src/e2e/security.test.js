@@ -34,10 +34,14 @@ test('renews the certificates while the nodes run', async () => {
   await shell('openssl verify -x509_strict -purpose sslserver -verify_ip 127.0.0.1 -CAfile secure/ca.pem secure/n?/node.pem').exits(0);
 });
 
-test('adds an application whose printed command takes a lock', async () => {
-  const [command] = (await shell(addApp).exits(0)).match(/\. secure\/billing\.env .*/);
+test('adds an application whose printed commands work in its own buckets', async () => {
+  const [settings, command] = (await shell(addApp).exits(0)).match(/\. secure\/billing\.env .*/g);
 
+  await until(() => settings, () => shell(settings).exits(0));
   assert.match(await until(() => command, () => shell(command).exits(0)), /^held$/m);
+  assert.match(await shell('. secure/billing.env && holdfast lock a -- holdfast lock why a').exits(0), /^a in bucket locks-billing: /m);
+  // The application's buckets must not outlast its login.
+  assert.match(await shell('. secure/billing.env && . secure/admin.env && holdfast lock a -- holdfast lock why a').exits(0), /^a: .* holds it/m);
 });
 
 test('replaces the CA while the nodes run', async () => {

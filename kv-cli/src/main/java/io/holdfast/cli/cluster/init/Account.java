@@ -127,6 +127,11 @@ final class Account {
         .formatted(quoted(url), quoted(authority), name, password);
   }
 
+  /** Returns the line before {@link #environment} that makes commands use {@link #ownBuckets}. */
+  String ownBucketEnvironment() {
+    return "export HOLDFAST_APP=" + name + "\n";
+  }
+
   /** Returns the login for Spring Boot, with the default buckets. */
   String properties(String url, Path authority) {
     String escaped =
@@ -152,9 +157,23 @@ final class Account {
     holdfast.locks.bucket=%s
     holdfast.leader.bucket=%s
     holdfast.leases.bucket=%s
-    holdfast.config.bucket=%s
+    holdfast.config.bucket=%4$s
+    # The start fails until this bucket exists. Remove the line if there are no live settings.
+    spring.config.import=holdfast:%4$s
     """
-        .formatted(own("locks"), own("elections"), own("leases"), own("settings"));
+        .formatted(own("locks"), own("elections"), own("leases"), ownSettings());
+  }
+
+  /** Returns the further properties of the first application, which cannot create its settings. */
+  static String defaultBucketProperties() {
+    return """
+    # For live settings, run 'holdfast kv add settings --history 20' as admin, and enable this line.
+    #spring.config.import=holdfast:settings
+    """;
+  }
+
+  String ownSettings() {
+    return own("settings");
   }
 
   /** Puts this password into the text of an environment or properties file. */

@@ -52,7 +52,7 @@ public final class AddAppCommand extends DirectoryCommand {
     String url = ClusterFiles.withPods(cluster.url());
     Map<String, String> logins =
         Map.of(
-            name + ".env", account.environment(url, trusted),
+            name + ".env", account.ownBucketEnvironment() + account.environment(url, trusted),
             name + ".password", account.passwordFile(),
             name + ".properties", account.properties(url, trusted) + account.ownBucketProperties());
     for (String file : logins.keySet()) {
@@ -69,8 +69,12 @@ public final class AddAppCommand extends DirectoryCommand {
         List.of(
             deliver(cluster),
             new Step(
+                "Create the bucket for its settings, which %s imports:"
+                    .formatted(cluster.path(name + ".properties")),
+                as(cluster, name, "kv add " + account.ownSettings() + " --history 20")),
+            new Step(
                 "Give a Spring Boot service %s, or take a lock:"
                     .formatted(cluster.path(name + ".properties")),
-                as(cluster, name, "lock --bucket locks-" + name + " example -- echo held"))));
+                as(cluster, name, "lock example -- echo held"))));
   }
 }

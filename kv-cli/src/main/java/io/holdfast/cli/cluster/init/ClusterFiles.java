@@ -138,7 +138,9 @@ final class ClusterFiles {
     files.put("admin.password", admin.passwordFile());
     files.put(application + ".env", account.environment(url, trusted));
     files.put(application + ".password", account.passwordFile());
-    files.put(application + ".properties", account.properties(url, trusted));
+    files.put(
+        application + ".properties",
+        account.properties(url, trusted) + Account.defaultBucketProperties());
   }
 
   /** Returns the application's properties without its password. */

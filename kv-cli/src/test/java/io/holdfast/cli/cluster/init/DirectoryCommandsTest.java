@@ -69,6 +69,8 @@ class DirectoryCommandsTest {
     Map<String, String> login = PropertiesText.read("login", cluster.read("billing.properties"));
     assertEquals(cluster.password("billing"), login.get("holdfast.password"));
     assertFalse(printed.contains(cluster.password("billing")), printed);
+    assertEquals("holdfast:settings-billing", login.get("spring.config.import"));
+    assertTrue(printed.contains("holdfast kv add settings-billing --history 20"), printed);
     assertTrue(cluster.read("n1/users.conf").contains(edits.substring(8)));
     try (var node = cluster.standalone().start();
         var store = cluster.connect(node, "billing", cluster.password("billing"));

@@ -27,10 +27,18 @@ public final class CommandsOnAServer implements AutoCloseable {
   private final PrintStream realErr = System.err;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private final HoldfastNode node = HoldfastNode.builder().memory().listen(0).http(0).start();
+  private final HoldfastNode node;
+  private final String login;
 
   /** Runs the commands of {@code group}, such as {@code kv}. */
   public CommandsOnAServer(String group) {
+    this(group, HoldfastNode.builder().memory().listen(0).http(0).start(), "");
+  }
+
+  /** Takes over {@code node}, and logs in with {@code login}, such as {@code user:password@}. */
+  public CommandsOnAServer(String group, HoldfastNode node, String login) {
+    this.node = node;
+    this.login = login;
     this.group = group;
     System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
@@ -48,7 +56,7 @@ public final class CommandsOnAServer implements AutoCloseable {
 
   /** Returns the server's URL. */
   public String url() {
-    return node.url().orElseThrow();
+    return node.url().orElseThrow().replace("://", "://" + login);
   }
 
   /** Returns the exit code, and keeps the output for {@link #printed}. */

@@ -19,6 +19,7 @@ import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.WriteTurns;
 import io.holdfast.kv.internal.WriteTurns.Committer;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class ConfigEdit {
   private final SortedMap<String, Operation> operations = new TreeMap<>();
   private List<String> order = List.of();
   private @Nullable Long revision;
+  private String message = "";
 
   ConfigEdit(Bucket bucket) {
     this.bucket = bucket;
@@ -105,6 +107,24 @@ public final class ConfigEdit {
     return this;
   }
 
+  /**
+   * Gives the reason for this change. It is stored with each key that the edit writes or deletes,
+   * and appears in {@code holdfast config history}, the console and the audit log.
+   *
+   * @param message the reason, or an empty string for none
+   * @return this edit
+   * @throws InvalidArgumentException if the message is longer than 512 bytes of UTF-8
+   */
+  public ConfigEdit message(String message) {
+    this.message = MessageHeader.check(message);
+    return this;
+  }
+
+  /** Returns the message, or {@code fallback} if this edit has none. */
+  String messageOr(String fallback) {
+    return message.isEmpty() ? fallback : message;
+  }
+
   boolean setsOrder() {
     return !order.isEmpty();
   }
@@ -115,6 +135,7 @@ public final class ConfigEdit {
     copy.operations.putAll(operations);
     copy.order = order;
     copy.revision = revision;
+    copy.message = message;
     return copy;
   }
 
@@ -296,7 +317,8 @@ public final class ConfigEdit {
   private CompletionStage<Long> write(
       Committer committer, List<Condition> conditions, List<Operation> change, int attempt) {
     return committer
-        .commit(new Transaction(conditions, change))
+        .commit(
+            new Transaction(conditions, ChangeMessages.add(change, operations.values(), message)))
         .thenCompose(result -> {
           if (result instanceof Committed done) {
             return CompletableFuture.completedFuture(done.firstRevision() + done.revisions() - 1);

@@ -13,6 +13,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.WriteTurns;
 import io.holdfast.kv.internal.WriteTurns.Committer;
 import io.holdfast.kv.watch.KeyFilter;
@@ -36,9 +37,11 @@ public final class ConfigWriter {
   private static final int MAX_ATTEMPTS = 10;
 
   private final Bucket bucket;
+  private final String message;
 
-  private ConfigWriter(Bucket bucket) {
+  private ConfigWriter(Bucket bucket, String message) {
     this.bucket = bucket;
+    this.message = message;
   }
 
   /**
@@ -48,7 +51,18 @@ public final class ConfigWriter {
    * @return the writer
    */
   public static ConfigWriter on(Bucket bucket) {
-    return new ConfigWriter(bucket);
+    return new ConfigWriter(bucket, "");
+  }
+
+  /**
+   * Returns a writer whose edits and rollbacks have a {@linkplain ConfigEdit#message message}.
+   *
+   * @param message the reason for the changes, or an empty string for none
+   * @return a copy with the message
+   * @throws InvalidArgumentException if the message is too long
+   */
+  public ConfigWriter withMessage(String message) {
+    return new ConfigWriter(bucket, MessageHeader.check(message));
   }
 
   /**
@@ -57,7 +71,7 @@ public final class ConfigWriter {
    * @return an empty edit
    */
   public ConfigEdit edit() {
-    return new ConfigEdit(bucket);
+    return new ConfigEdit(bucket).message(message);
   }
 
   /**
@@ -180,16 +194,17 @@ public final class ConfigWriter {
         .thenCompose(history -> {
           var now = history.now();
           var then = history.at(revision);
+          List<Operation> change = operations(ConfigDiff.between(now, then).only(keys));
           List<Operation> back =
               KeyOrder.keep(
                   history.live(),
-                  operations(ConfigDiff.between(now, then).only(keys)),
+                  change,
                   Snapshots.positioned(then).stream()
                       .filter(key -> keys.matches(key) && then.keys().contains(key))
                       .toList());
           return back.isEmpty()
               ? CompletableFuture.completedFuture(now.revision())
-              : write(committer, back, now.revision())
+              : write(committer, ChangeMessages.add(back, change, message), now.revision())
                   .thenCompose(done ->
                       done > 0
                           ? CompletableFuture.completedFuture(done)

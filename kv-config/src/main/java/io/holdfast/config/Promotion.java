@@ -16,6 +16,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.WriteTurns.Committer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +28,13 @@ final class Promotion {
   private final Bucket bucket;
   private final Committer committer;
 
-  Promotion(Bucket bucket, Committer committer) {
+  /** The message of the promotion, or empty to keep that of the staged change. */
+  private final String message;
+
+  Promotion(Bucket bucket, Committer committer, String message) {
     this.bucket = bucket;
     this.committer = committer;
+    this.message = message;
   }
 
   /** Promotes the change unless that would undo a newer one. */
@@ -66,16 +71,23 @@ final class Promotion {
                 value
                     .<Operation>map(text -> Operation.Put.of(key, Bytes.utf8(text)))
                     .orElseGet(() -> Operation.Delete.of(key))));
+    String reason = message.isEmpty() ? MessageHeader.in(entry.headers()).orElse("") : message;
     return RelatedEntries.all(bucket)
-        .thenCompose(found -> committer.commit(keepingOrder(found, conditions, plain)))
+        .thenCompose(found -> committer.commit(keepingOrder(found, conditions, plain, reason)))
         .thenApply(result -> revision(result, entry));
   }
 
   /** Rewriting the neighbours of deleted keys must not undo a concurrent write to them. */
   private static Transaction keepingOrder(
-      Optional<Listing<Entry>> found, List<Condition> conditions, List<Operation> plain) {
+      Optional<Listing<Entry>> found,
+      List<Condition> conditions,
+      List<Operation> plain,
+      String reason) {
     List<Operation> ordered =
-        found.map(now -> KeyOrder.keep(now.items(), plain, List.of())).orElse(plain);
+        ChangeMessages.add(
+            found.map(now -> KeyOrder.keep(now.items(), plain, List.of())).orElse(plain),
+            plain,
+            reason);
     if (ordered.size() == plain.size()) {
       return new Transaction(conditions, ordered);
     }

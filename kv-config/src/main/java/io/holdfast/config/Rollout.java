@@ -14,6 +14,7 @@ import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.WriteTurns;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +38,11 @@ public final class Rollout {
   private static final int MAX_KEYS = 127;
 
   private final Bucket bucket;
+  private final String message;
 
-  private Rollout(Bucket bucket) {
+  private Rollout(Bucket bucket, String message) {
     this.bucket = bucket;
+    this.message = message;
   }
 
   /**
@@ -49,7 +52,19 @@ public final class Rollout {
    * @return the handle
    */
   public static Rollout on(Bucket bucket) {
-    return new Rollout(bucket);
+    return new Rollout(bucket, "");
+  }
+
+  /**
+   * Returns a handle that promotes with a {@linkplain ConfigEdit#message message}, and gives it to
+   * a staged edit that has none. Without one, a promotion keeps the message of the staged change.
+   *
+   * @param message the reason for the change, or an empty string for none
+   * @return a copy with the message
+   * @throws InvalidArgumentException if the message is too long
+   */
+  public Rollout withMessage(String message) {
+    return new Rollout(bucket, MessageHeader.check(message));
   }
 
   /**
@@ -75,9 +90,9 @@ public final class Rollout {
     var conditions = new ArrayList<Condition>(edit.conditions());
     conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));
     var change = new StagedChange(0, audience, values, "");
+    Operation put = Operation.Put.of(StagedChanges.KEY, StagedChanges.encode(change));
     var write =
-        new Transaction(
-            conditions, List.of(Operation.Put.of(StagedChanges.KEY, StagedChanges.encode(change))));
+        new Transaction(conditions, List.of(ChangeMessages.add(put, edit.messageOr(message))));
     return WriteTurns.inTurn(
             bucket,
             committer ->
@@ -286,7 +301,8 @@ public final class Rollout {
   }
 
   private CompletionStage<Long> inTurn(Function<Promotion, CompletionStage<Long>> steps) {
-    return WriteTurns.inTurn(bucket, committer -> steps.apply(new Promotion(bucket, committer)));
+    return WriteTurns.inTurn(
+        bucket, committer -> steps.apply(new Promotion(bucket, committer, message)));
   }
 
   private <T> CompletionStage<T> change(BiFunction<Entry, StagedChange, CompletionStage<T>> next) {

@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.AuthorHeader;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -133,6 +134,15 @@ public sealed class Entry permits StoredEntry {
   /** Returns the headers stored with the entry. */
   public final Headers headers() {
     return traits.headers;
+  }
+
+  /**
+   * Returns the authenticated user who wrote this entry. A Holdfast server with users records one,
+   * except in buckets of locks and leases. On plain NATS, it is whatever the writer has put in the
+   * header {@code Holdfast-Author}.
+   */
+  public final Optional<String> author() {
+    return AuthorHeader.in(traits.headers);
   }
 
   /** Returns the bucket-wide revision, which is at least 1. */

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  *
  * <p>{@code KV-Operation} and names starting with {@code Nats-} or {@code Holdfast-} are reserved,
  * ignoring case, because they carry entry metadata on the wire. Entries written by NATS clients may
- * contain them, but {@link Bucket} rejects them in writes.
+ * contain them, but {@link Bucket} rejects them in writes. It only ignores the {@linkplain
+ * Entry#author author}, which the server sets.
  */
 public final class Headers {
   /** No headers. */

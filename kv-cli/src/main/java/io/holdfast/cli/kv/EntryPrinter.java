@@ -48,6 +48,7 @@ record EntryPrinter(PrintWriter out, boolean json, boolean terminal) {
     fields.put("revision", entry.revision());
     fields.put("operation", kind(entry));
     fields.put("created", entry.created().toString());
+    fields.putAll(ChangeOrigin.of(entry).fields());
     if (!entry.isMarker()) {
       Json.putValue(fields, entry.value());
     }

@@ -8,6 +8,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,6 +23,8 @@ abstract class ChangeCommand extends BucketCommand {
 
   @Option(names = "--unset", paramLabel = "KEY", description = "Delete this key; may be repeated.")
   private List<String> unset = List.of();
+
+  @Mixin private MessageOption message;
 
   /** Returns whether no setting was given. */
   final boolean isEmpty() {
@@ -41,11 +44,15 @@ abstract class ChangeCommand extends BucketCommand {
       Names.checkKey(key(assignment));
     }
     unset.forEach(Names::checkKey);
+    if (!message.text().isEmpty() && isEmpty()) {
+      throw new InvalidArgumentException(
+          "--message describes a change of settings: give it with the settings, or to 'promote'");
+    }
   }
 
   /** Builds an edit from the arguments. */
   final ConfigEdit edit(Bucket bucket) {
-    ConfigEdit edit = ConfigWriter.on(bucket).edit();
+    ConfigEdit edit = ConfigWriter.on(bucket).edit().message(message.text());
     for (String assignment : written) {
       edit.put(key(assignment), assignment.substring(assignment.indexOf('=') + 1));
     }

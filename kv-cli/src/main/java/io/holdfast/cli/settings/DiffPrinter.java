@@ -34,11 +34,22 @@ final class DiffPrinter {
 
   /** Prints {@code diff}, with {@code end} as the last line of text output. */
   void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, String end) {
+    print(out, json, diff, revision, end, Map.of());
+  }
+
+  /** Also adds {@code more} fields to JSON output. */
+  void print(
+      PrintWriter out,
+      boolean json,
+      ConfigDiff diff,
+      long revision,
+      String end,
+      Map<String, String> more) {
     if (json) {
+      var fields = Fields.of("revision", revision);
+      fields.putAll(more);
       out.println(
-          Json.line(
-              Fields.of("revision", revision)
-                  .and("changes", diff.changes().stream().map(this::fields).toList())));
+          Json.line(fields.and("changes", diff.changes().stream().map(this::fields).toList())));
     } else {
       diff.changes().forEach(change -> out.println(text(change)));
       out.println(TerminalText.line(end));

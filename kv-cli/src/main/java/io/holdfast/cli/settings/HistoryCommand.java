@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings;
 
 import io.holdfast.cli.kv.BucketCommand;
+import io.holdfast.cli.kv.ChangeOrigin;
 import io.holdfast.cli.kv.Filters;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigDiff;
@@ -18,11 +19,13 @@ import io.holdfast.kv.watch.KeyFilter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "history",
     description = {
-      "Print the retained changes, oldest first, with the revisions to roll back to.",
+      "Print the retained changes, oldest first, with their authors and messages, and the revisions to roll back to.",
       "The oldest retained value of a key appears as added."
     })
 final class HistoryCommand extends BucketCommand {
@@ -62,6 +65,25 @@ final class HistoryCommand extends BucketCommand {
     return ExitCode.DONE;
   }
 
+  /** The consecutive changes of one author with one message. */
+  private static final class Change {
+    final ChangeOrigin origin;
+    final TreeMap<String, StoredValue> before = new TreeMap<>();
+    final TreeMap<String, StoredValue> after = new TreeMap<>();
+    private final Set<String> keys = new HashSet<>();
+
+    Change(ChangeOrigin origin) {
+      this.origin = origin;
+    }
+
+    void add(String key, @Nullable StoredValue old, @Nullable StoredValue now) {
+      if (keys.add(key) && old != null) {
+        before.put(key, old);
+      }
+      after.compute(key, (_, _) -> now);
+    }
+  }
+
   /** Callbacks never overlap. The entries of a transaction share one timestamp. */
   private final class Replay implements WatchListener {
     final CompletableFuture<Long> done = new CompletableFuture<>();
@@ -78,32 +100,42 @@ final class HistoryCommand extends BucketCommand {
       transaction.add(entry);
     }
 
+    /** Concurrent changes can share a timestamp too, so each origin gets its own diff. */
     private void print() {
-      var before = new TreeMap<String, StoredValue>();
-      var after = new TreeMap<String, StoredValue>();
+      var changes = new ArrayList<Change>();
       for (Entry entry : transaction) {
         String key = entry.key();
-        if (keys.matches(key) && !key.equals(StagedChanges.KEY)) {
-          Optional.ofNullable(values.remove(key)).ifPresent(old -> before.putIfAbsent(key, old));
-          after.remove(key);
-          if (!entry.isMarker()) {
-            var value = new StoredValue(entry.revision(), entry.value());
-            values.put(key, value);
-            after.put(key, value);
-          }
+        if (!keys.matches(key) || key.equals(StagedChanges.KEY)) {
+          continue;
         }
+        StoredValue now =
+            entry.isMarker() ? null : new StoredValue(entry.revision(), entry.value());
+        StoredValue old = now == null ? values.remove(key) : values.put(key, now);
+        if (old == null ? now == null : now != null && old.value().equals(now.value())) {
+          continue;
+        }
+        var origin = ChangeOrigin.of(entry);
+        if (changes.isEmpty() || !changes.getLast().origin.equals(origin)) {
+          changes.add(new Change(origin));
+        }
+        changes.getLast().add(key, old, now);
       }
-      var diff = ConfigDiff.between(Snapshots.create(0, before), Snapshots.create(0, after));
-      if (!diff.isEmpty() && !done.isDone()) {
-        Entry last = transaction.get(transaction.size() - 1);
-        String end =
-            "at revision "
-                + last.revision()
-                + ", "
-                + last.created().truncatedTo(ChronoUnit.SECONDS);
-        difference.print(out(), json(), diff, last.revision(), end);
-      }
+      changes.forEach(change -> print(change, transaction.getLast()));
       transaction.clear();
+    }
+
+    private void print(Change change, Entry last) {
+      var diff =
+          ConfigDiff.between(Snapshots.create(0, change.before), Snapshots.create(0, change.after));
+      if (!diff.isEmpty() && !done.isDone()) {
+        String end =
+            "at revision %s, %s%s"
+                .formatted(
+                    last.revision(),
+                    last.created().truncatedTo(ChronoUnit.SECONDS),
+                    change.origin.text());
+        difference.print(out(), json(), diff, last.revision(), end, change.origin.fields());
+      }
     }
 
     @Override

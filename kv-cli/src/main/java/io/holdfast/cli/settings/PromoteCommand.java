@@ -26,6 +26,7 @@ final class PromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private DiffPrinter difference;
+  @Mixin private MessageOption message;
 
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucket;
@@ -45,7 +46,7 @@ final class PromoteCommand implements Callable<Integer> {
 
   private int promote(KeyValueStore store) throws InterruptedException {
     var settings = store.bucket(bucket);
-    var rollout = Rollout.on(settings);
+    var rollout = Rollout.on(settings).withMessage(message.text());
     var staged = rollout.staged();
     var now = ConfigWriter.on(settings).snapshot();
     long revision = force ? rollout.forcePromote() : rollout.promote(Fleet.of(store, bucket));

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
     })
 final class RollBackCommand extends BucketCommand {
   @Mixin private DiffPrinter difference;
+  @Mixin private MessageOption message;
 
   @Parameters(index = "1", paramLabel = "REVISION", description = "Revision to restore.")
   private long revision;
@@ -44,7 +45,7 @@ final class RollBackCommand extends BucketCommand {
 
   @Override
   protected int with(Bucket bucket) throws Exception {
-    var writer = ConfigWriter.on(bucket);
+    var writer = ConfigWriter.on(bucket).withMessage(message.text());
     var now = writer.snapshot();
     var change = ConfigDiff.between(now, writer.at(revision)).only(KeyFilter.of(filters));
     StagedWarning.beforeWrite(err(), bucket, KeyFilter.of(filters)::matches);

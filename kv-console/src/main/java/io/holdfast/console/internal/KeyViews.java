@@ -6,6 +6,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.Cursor;
 import io.holdfast.net.json.JsonBody;
@@ -133,7 +134,13 @@ final class KeyViews {
     List<Entry> entries = query.history(query.parameter("name"));
     return JsonBody.of(body ->
         body.number("now", System.currentTimeMillis())
-            .objects("rows", entries, (row, entry) -> entry(row, entry, ValuePreview.LONG)));
+            .objects("rows", entries, KeyViews::revision));
+  }
+
+  private static void revision(JsonBody row, Entry entry) {
+    entry(row, entry, ValuePreview.LONG);
+    entry.author().ifPresent(author -> row.text("author", author));
+    MessageHeader.in(entry.headers()).ifPresent(message -> row.text("message", message));
   }
 
   private static void entry(JsonBody row, Entry entry, int limit) {

@@ -26,7 +26,9 @@ function history({rows, now}) {
     table(rows.map((entry, index) => ({entry, previous: rows[index - 1]})).reverse(), {
       Revision: ({entry}) => entry.revision,
       Written: ({entry}) => age(entry.time, now, ' ago'),
+      ...rows.some(entry => entry.author) && {Author: ({entry}) => entry.author ?? muted('not recorded')},
       Change: ({previous, entry}) => change(previous, entry),
+      ...rows.some(entry => entry.message) && {Message: ({entry}) => entry.message},
     }),
   ];
 }

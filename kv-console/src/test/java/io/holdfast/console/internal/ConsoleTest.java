@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
@@ -14,6 +15,8 @@ import io.holdfast.net.access.BucketRight;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.SubjectRules;
 import io.holdfast.net.access.User;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import java.net.URI;
@@ -138,6 +141,21 @@ class ConsoleTest {
   void shouldShowSettingsThatOnlyResembleSecrets(String key) throws Exception {
     settings.put(key, "12");
     assertEquals("12", ((Map<?, ?>) rows("keys?bucket=settings").get(0).get("value")).get("text"));
+  }
+
+  @Test
+  void shouldListTheAuthorAndMessageOfEachRevision() throws Exception {
+    settings.put("a", "1");
+    String url = node.url().orElseThrow().replace("://", "://admin:pw@");
+    try (var admin = RemoteStore.connect(RemoteOptions.to(url).build())) {
+      ConfigWriter.on(admin.bucket("settings")).edit().put("a", 2).message("<b>größer").commit();
+    }
+
+    var history = rows("key?bucket=settings&name=a");
+
+    assertFalse(history.get(0).containsKey("author"));
+    assertEquals("admin", history.get(1).get("author"));
+    assertEquals("<b>größer", history.get(1).get("message"));
   }
 
   @Test

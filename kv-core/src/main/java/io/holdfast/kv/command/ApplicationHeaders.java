@@ -3,6 +3,8 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.AuthorHeader;
+import java.util.List;
 
 /**
  * Rejects reserved {@link io.holdfast.kv.Headers} in application writes, because readers would
@@ -13,12 +15,16 @@ public final class ApplicationHeaders {
   private ApplicationHeaders() {}
 
   /**
-   * Validates and returns {@code operation}.
+   * Validates {@code operation}, and returns it without the author of an entry that was read.
    *
    * @throws InvalidArgumentException if it has a reserved header
    */
-  public static <T extends Operation> T check(T operation) {
-    var reserved = operation.headers().firstReserved();
+  public static Operation check(Operation operation) {
+    if (operation.headers().firstReserved().isEmpty()) {
+      return operation;
+    }
+    Operation anonymous = AuthorHeader.set(operation, "");
+    var reserved = anonymous.headers().firstReserved();
     if (reserved.isPresent()) {
       throw new InvalidArgumentException(
           "header '"
@@ -29,12 +35,18 @@ public final class ApplicationHeaders {
               + "corresponding operation or write option, or remove it with "
               + "Headers.withoutReserved()");
     }
-    return operation;
+    return anonymous;
   }
 
-  /** Validates every operation and returns {@code transaction}. */
+  /** Does the same for every operation of {@code transaction}. */
   public static Transaction check(Transaction transaction) {
-    transaction.operations().forEach(ApplicationHeaders::check);
+    List<Operation> operations = transaction.operations();
+    for (Operation operation : operations) {
+      if (operation.headers().firstReserved().isPresent()) {
+        return new Transaction(
+            transaction.conditions(), operations.stream().map(ApplicationHeaders::check).toList());
+      }
+    }
     return transaction;
   }
 }

@@ -6,7 +6,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Properties;
 
-/** What a compaction must know about the way that settings are stored. */
+/** What a compaction and the audit log must know about the way that settings are stored. */
 public final class SettingsLayout {
   /** The reserved key that stores the staged change, as properties. */
   public static final String STAGED_KEY = "_staged";
@@ -15,6 +15,11 @@ public final class SettingsLayout {
   public static final String PUT = "put.";
 
   private SettingsLayout() {}
+
+  /** Returns the name of the bucket in which the instances that follow {@code bucket} report. */
+  public static String reportsBucket(String bucket) {
+    return bucket + "-instances";
+  }
 
   /** Returns the keys that a staged change sets. Only a marker shows their deletion. */
   static List<String> keysThatNeedMarkers(Entry staged) {

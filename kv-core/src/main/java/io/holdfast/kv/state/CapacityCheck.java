@@ -1,6 +1,7 @@
 package io.holdfast.kv.state;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Operation.Rollup;
@@ -8,6 +9,7 @@ import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyTrace;
 import io.holdfast.kv.watch.StateUsage;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Checks a write against the bucket size limit and the state quota. Markers, renewals and values no
  * larger than those they replace are allowed, so that space can be freed and locks keep working.
  * Each exemption is bounded and cannot be used to bypass the quota.
+ *
+ * <p>Stored authors count as usage. They count neither in a write nor in the entries that it
+ * replaces, so a write fits regardless of who makes it.
  */
 final class CapacityCheck {
   /** Markers that expire within this time, such as those cancelling an acquire, are exempt. */
@@ -133,7 +138,7 @@ final class CapacityCheck {
     if (operation instanceof Operation.Put put) {
       return first && isRenewal(put) ? Math.min(0, net) : net;
     }
-    int headers = operation.headers().block().length();
+    int headers = AuthorHeader.bytesWithout(operation.headers());
     long uncounted = size(operation) - Math.max(0, headers - MARKER_HEADERS);
     long marker = StateUsage.ofEntries(1, uncounted);
     if (isBrief(operation)) {
@@ -160,7 +165,7 @@ final class CapacityCheck {
         && before.isLive()
         && before.ttl().isFinite()
         && put.ttl().isFinite()
-        && (size(put) <= before.size() || RenewalCheck.differsOnlyInNumbers(before, put));
+        && (size(put) <= size(before) || RenewalCheck.differsOnlyInNumbers(before, put));
   }
 
   private static long surcharge(Operation operation) {
@@ -171,7 +176,14 @@ final class CapacityCheck {
 
   private static long size(Operation operation) {
     long value = operation instanceof Operation.Put put ? put.value().length() : 0;
-    return Names.utf8Length(operation.key()) + operation.headers().block().length() + value;
+    return Names.utf8Length(operation.key())
+        + AuthorHeader.bytesWithout(operation.headers())
+        + value;
+  }
+
+  private static long size(StoredEntry entry) {
+    Headers headers = entry.headers();
+    return entry.size() - headers.block().length() + AuthorHeader.bytesWithout(headers);
   }
 
   /** Tracks the space freed by one write, counting each entry only once. */
@@ -217,13 +229,13 @@ final class CapacityCheck {
         long all = 0;
         long surcharge = 0;
         for (StoredEntry kept : trace.all()) {
-          all += kept.size();
+          all += size(kept);
           surcharge += StateUsage.surcharge(kept);
         }
         return new Freed(trace.count(), all, surcharge);
       }
       return trace.count() >= bucket.config().history()
-          ? new Freed(1, trace.oldest().size(), StateUsage.surcharge(trace.oldest()))
+          ? new Freed(1, size(trace.oldest()), StateUsage.surcharge(trace.oldest()))
           : NOTHING;
     }
   }

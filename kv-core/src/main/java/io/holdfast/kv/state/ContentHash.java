@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A non-cryptographic 64-bit hash of a write's conditions and operations. It excludes the message
- * ID and {@code notAfter}, which changes between retries. Snapshots store the hash, so it must be
- * identical across replicas and releases.
+ * ID, and {@code notAfter} and the author, which can change between retries. Snapshots store the
+ * hash, so it must be identical across replicas and releases.
  */
 final class ContentHash {
   private static final long PRIME = 0x9E3779B97F4A7C15L;

@@ -3,6 +3,7 @@ package io.holdfast.kv.state;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.StoredEntry;
+import io.holdfast.kv.internal.AuthorHeader;
 
 /**
  * Recognizes renewals that change only decimal numbers, such as a counter or timestamp. Their
@@ -15,7 +16,8 @@ final class RenewalCheck {
 
   /** Returns whether {@code put} differs from {@code before} only in decimal numbers. */
   static boolean differsOnlyInNumbers(StoredEntry before, Operation.Put put) {
-    return differsOnlyInNumbers(before.headers().block(), put.headers().block())
+    return differsOnlyInNumbers(
+            AuthorHeader.remove(before.headers()).block(), put.headers().block())
         && differsOnlyInNumbers(before.value(), put.value());
   }
 

@@ -10,6 +10,7 @@ import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.AuthorHeader;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ final class WriteCheck {
   private @Nullable Refusal valueFits(Operation operation) {
     long limit = bucket.config().maxValueBytes();
     if (limit >= 0 && operation instanceof Operation.Put put) {
-      long size = (long) put.headers().block().length() + put.value().length();
+      long size = (long) AuthorHeader.bytesWithout(put.headers()) + put.value().length();
       if (size > limit) {
         return new Refusal(Refusal.Code.VALUE_TOO_LARGE, put.key(), -1, limit, size);
       }

@@ -1,10 +1,12 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.Operation;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.kv.internal.BucketMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,19 @@ final class WriteProcessor {
     Command.Write write = HandOvers.resolved(asked, bucket);
     Refusal refusal =
         bucket.mode() == BucketMode.NORMAL ? check.refusal(asked, write, now) : readOnly();
-    return refusal == null ? bucket.perform(write, now) : new Outcome.Refused(refusal);
+    return refusal == null
+        ? bucket.perform(withAuthor(write, asked.author()), now)
+        : new Outcome.Refused(refusal);
+  }
+
+  private static Command.Write withAuthor(Command.Write write, String author) {
+    if (author.isEmpty()) {
+      return write;
+    }
+    List<Operation> operations =
+        write.operations().stream().map(each -> AuthorHeader.set(each, author)).toList();
+    return new Command.Write(
+        write.bucket(), write.conditions(), operations, write.id(), write.notAfter());
   }
 
   Outcome importEntries(Command.Import entries, ApplyTime now) {

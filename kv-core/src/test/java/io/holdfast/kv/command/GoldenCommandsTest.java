@@ -137,6 +137,7 @@ class GoldenCommandsTest {
     var renewal = new LeaseKeeper.Renewal(LEASE, new Ttl(1_500_000_000L), 300);
     commands.put(
         "keep-alive", new Command.KeepAlive("locks", List.of(renewal), true, LeaseTime.NEVER));
+    commands.put("write-by", Command.Write.of("locks", Operation.Delete.of("k")).by("ann"));
     return commands;
   }
 

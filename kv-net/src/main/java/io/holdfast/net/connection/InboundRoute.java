@@ -116,6 +116,7 @@ final class InboundRoute {
             Headers.ofBlock(message.headers()),
             message.payload(),
             Permissions.ofBuckets(Map.of()),
+            "",
             "a client of node " + peer);
     handler.forwarded(request, new RemoteReply(router, this, message.replyTo()), hops);
   }

@@ -11,12 +11,18 @@ import io.holdfast.net.access.Permissions;
  * @param headers its headers, or {@link Headers#NONE}
  * @param payload its body, possibly empty
  * @param permissions the sender's permissions, for authorizing keys named in the body
+ * @param user the sender's authenticated user name, or empty
  * @param client the sender's user name and address, for the audit log
  */
 public record Request(
-    String subject, Headers headers, Bytes payload, Permissions permissions, String client) {
+    String subject,
+    Headers headers,
+    Bytes payload,
+    Permissions permissions,
+    String user,
+    String client) {
   /** Creates a request from an unrestricted user. */
   public Request(String subject, Headers headers, Bytes payload) {
-    this(subject, headers, payload, Permissions.ALL, "a local caller");
+    this(subject, headers, payload, Permissions.ALL, "", "a local caller");
   }
 }

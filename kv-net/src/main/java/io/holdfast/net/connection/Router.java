@@ -3,6 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.time.Clock;
+import io.holdfast.net.access.Identity;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.connection.internal.BulkBudget;
 import io.holdfast.net.protocol.Message;
@@ -182,11 +183,13 @@ public final class Router {
   }
 
   private static Request request(Connection from, Message message, Permissions permissions) {
+    Identity identity = from.identity();
     return new Request(
         message.subject(),
         Headers.ofBlock(message.headers()),
         message.payload(),
         permissions,
+        identity == null ? "" : identity.name(),
         from.client());
   }
 

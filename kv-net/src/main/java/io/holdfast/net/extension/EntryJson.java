@@ -6,8 +6,10 @@ import io.holdfast.kv.EntryKind;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.MarkerReason;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
+import java.util.Optional;
 
 /** Encodes and decodes an {@link Entry}. Fields with default values are omitted. */
 final class EntryJson {
@@ -25,7 +27,11 @@ final class EntryJson {
     body.optionalNumber("renewed_ns", entry.renewedEpochNanos(), entry.createdEpochNanos());
     body.optionalNumber("ttl_ms", TtlMillis.of(entry.ttl()), 0);
     entry.owner().ifPresent(owner -> body.text("lease", owner.toString()));
-    body.optionalBytes("headers", entry.headers().block());
+    // Apart from the headers, which a client that knows no authors could not write back.
+    Optional<String> author = entry.author();
+    author.ifPresent(name -> body.text("author", name));
+    Headers headers = author.isPresent() ? AuthorHeader.remove(entry.headers()) : entry.headers();
+    body.optionalBytes("headers", headers.block());
     if (withValue) {
       body.optionalBytes("value", entry.value());
     }
@@ -46,13 +52,17 @@ final class EntryJson {
           case "lease_ended" -> MarkerReason.LEASE_ENDED;
           default -> throw fields.wrong("reason", "client, expired or lease_ended");
         };
+    Headers headers = Headers.ofBlock(fields.bytes("headers"));
     return new Entry(
             bucket,
             fields.text("key"),
             kind,
             reason,
             fields.bytes("value"),
-            Headers.ofBlock(fields.bytes("headers")),
+            fields
+                .optionalText("author")
+                .map(name -> AuthorHeader.set(headers, name))
+                .orElse(headers),
             fields.number("revision"),
             fields.number("created_ns", 0),
             TtlMillis.read(fields),

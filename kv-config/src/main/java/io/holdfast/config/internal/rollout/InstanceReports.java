@@ -15,6 +15,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.SettingsLayout;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -40,7 +41,7 @@ public final class InstanceReports {
   private InstanceReports() {}
 
   public static String bucketName(String bucket) {
-    return bucket + "-instances";
+    return SettingsLayout.reportsBucket(bucket);
   }
 
   /** Opens the bucket of instance reports, creating it if necessary. */

@@ -10,8 +10,10 @@ import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.SettingsLayout;
 import java.util.HashMap;
 import java.util.Optional;
@@ -134,11 +136,13 @@ public final class StagedChanges {
         });
   }
 
-  /** Replaces the staged change if its entry is still {@code before}. */
+  /** Replaces the staged change if its entry is still {@code before}, and keeps its message. */
   public static CompletionStage<StagedChange> update(
       Bucket bucket, Entry before, StagedChange change) {
+    Headers headers =
+        MessageHeader.add(Headers.NONE, MessageHeader.in(before.headers()).orElse(""));
     return bucket
-        .updateAsync(KEY, encode(change), before.revision(), WriteOptions.DEFAULT)
+        .updateAsync(KEY, encode(change), before.revision(), WriteOptions.DEFAULT.headers(headers))
         .thenApply(revision -> change);
   }
 }

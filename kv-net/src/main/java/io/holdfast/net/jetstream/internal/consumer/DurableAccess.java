@@ -26,7 +26,12 @@ final class DurableAccess {
       mark = mark.plus(ApiService.REQUIRED_LEVEL, "unsupported");
     }
     return new Request(
-        request.subject(), mark, request.payload(), request.permissions(), request.client());
+        request.subject(),
+        mark,
+        request.payload(),
+        request.permissions(),
+        request.user(),
+        request.client());
   }
 
   static boolean mayChange(Permissions user, String stream, String name) {

@@ -6,7 +6,10 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.net.access.internal.Authorship;
+import io.holdfast.net.access.internal.ChangeAudit;
 import io.holdfast.net.connection.Reply;
+import io.holdfast.net.connection.Request;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.PublishHeaders;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
@@ -43,7 +46,12 @@ public final class AtomicBatches {
   }
 
   /** Handles one message of a batch. An empty reply confirms that it was staged. */
-  void handle(StreamName name, PublishHeaders headers, StagedBatches.Staged message, Reply reply) {
+  void handle(
+      StreamName name,
+      PublishHeaders headers,
+      StagedBatches.Staged message,
+      Request request,
+      Reply reply) {
     BucketView bucket = store.view().bucket(name.bucket());
     if (bucket == null) {
       reply.noResponders();
@@ -54,7 +62,7 @@ public final class AtomicBatches {
       if (whole == null) {
         reply.send(Bytes.EMPTY);
       } else {
-        commit(name, headers.required(ID), whole, reply);
+        commit(name, headers.required(ID), whole, request, reply);
       }
     } catch (ApiError e) {
       reply.send(PubAck.error(name, e));
@@ -93,8 +101,9 @@ public final class AtomicBatches {
             .toList());
   }
 
-  private void commit(StreamName name, String id, Command.Write whole, Reply reply) {
-    CompletionStage<Outcome> submitted = store.submit(whole);
+  private void commit(
+      StreamName name, String id, Command.Write whole, Request request, Reply reply) {
+    CompletionStage<Outcome> submitted = store.submit(Authorship.of(store, whole, request.user()));
     submitted.whenComplete((outcome, failure) -> {
       if (failure != null) {
         reply.send(PubAck.error(name, ApiError.ofPublish(failure)));
@@ -102,6 +111,7 @@ public final class AtomicBatches {
           reply.sendAway();
         }
       } else {
+        ChangeAudit.record(store, whole, outcome, request.user(), request.client());
         answer(name, id, whole, outcome, reply);
       }
     });

@@ -3,10 +3,12 @@ package io.holdfast.net.jetstream.internal.publish;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.access.internal.AuditLog;
+import io.holdfast.net.access.internal.Authorship;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
@@ -86,7 +88,10 @@ record BulkWrites(LocalStore store, ClusterView cluster) {
             ? List.of()
             : List.of(
                 new Command.Import.Item(
-                    revision, Long.parseLong(parts.group(3)), write.operations().get(0)));
+                    revision,
+                    Long.parseLong(parts.group(3)),
+                    Authorship.ofImport(
+                        store, write, headers.get(AuthorHeader.NAME), request.user())));
     submit(
         name,
         new Command.Import(name.bucket(), false, Long.parseLong(parts.group(1)), revision, items),

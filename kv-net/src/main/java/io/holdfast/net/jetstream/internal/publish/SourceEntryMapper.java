@@ -9,6 +9,7 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.kv.Ttl;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.kv.subject.SubjectTransform;
 import io.holdfast.net.jetstream.internal.wire.EntryMessage;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a source bucket's entry into a write to the target bucket. Like nats-server, it keeps
- * the value and headers, drops the original write's control headers and adds {@code
- * Nats-Stream-Source}. Immutable.
+ * the value and headers, including the author, drops the original write's control headers and adds
+ * {@code Nats-Stream-Source}. Immutable.
  */
 public final class SourceEntryMapper {
   static final String SOURCE = "Nats-Stream-Source";
@@ -59,7 +60,7 @@ public final class SourceEntryMapper {
   }
 
   private Operation operation(String key, Entry entry, StreamFlags flags) {
-    Headers headers = headers(entry);
+    Headers headers = AuthorHeader.set(headers(entry), entry.author().orElse(""));
     Ttl ttl = flags.perKeyTtl() ? entry.ttl() : Ttl.NONE;
     if (entry.kind() == EntryKind.PUT) {
       return new Operation.Put(key, entry.value(), headers, ttl, null, Rollup.NONE);

@@ -29,6 +29,7 @@ public record DomainService(List<RequestService> services) implements RequestSer
                 request.headers(),
                 request.payload(),
                 request.permissions(),
+                request.user(),
                 request.client()),
             reply);
         return;

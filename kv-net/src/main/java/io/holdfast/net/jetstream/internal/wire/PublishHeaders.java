@@ -5,6 +5,7 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.AuthorHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -49,7 +50,7 @@ public final class PublishHeaders {
       if (colon > 0) {
         control.putIfAbsent(line.substring(0, colon), line.substring(colon + 1).strip());
       }
-      if (!line.startsWith(EXTENSION) && !line.isEmpty()) {
+      if (!line.startsWith(EXTENSION) && !line.isEmpty() && !AuthorHeader.isAuthor(line)) {
         stored.append(line).append("\r\n");
       }
     }

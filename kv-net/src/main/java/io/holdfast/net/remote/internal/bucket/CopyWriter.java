@@ -10,6 +10,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.AuthorHeader;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Reply;
@@ -71,6 +72,12 @@ public final class CopyWriter {
     }
     if (keepsRevisions && entry.ttl().isFinite() && entry.headers().first(EXACT_TTL).isPresent()) {
       headers.addAll(List.of(EXACT_TTL, Long.toString(entry.ttl().nanos() / 1_000_000)));
+    }
+    if (keepsRevisions) {
+      entry
+          .headers()
+          .first(AuthorHeader.NAME)
+          .ifPresent(author -> headers.addAll(List.of(AuthorHeader.NAME, author)));
     }
     headers.addAll(
         keepsRevisions

@@ -1,0 +1,85 @@
+package io.holdfast.kv.internal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.Operation;
+import java.util.Optional;
+
+/**
+ * Stores the user who wrote an entry in the last line of its headers. The state machine depends on
+ * this form, so it may not change.
+ */
+public final class AuthorHeader {
+  /** The name of the header, whose value is a {@link HeaderText}. */
+  public static final String NAME = "Holdfast-Author";
+
+  private static final String LINE_END = "\r\n";
+  private static final String START = NAME + ":";
+
+  /** The bytes of a header block without lines. */
+  private static final int FRAME_BYTES = "NATS/1.0\r\n\r\n".length();
+
+  private AuthorHeader() {}
+
+  /** Returns the author in these headers. */
+  public static Optional<String> in(Headers headers) {
+    return headers.first(NAME).map(HeaderText::decode);
+  }
+
+  /** Returns whether a reader could take this header line for the author. */
+  public static boolean isAuthor(String line) {
+    int colon = line.indexOf(':');
+    return colon >= NAME.length() && line.substring(0, colon).strip().equalsIgnoreCase(NAME);
+  }
+
+  /** Returns the headers with this author and no other. An empty author means none. */
+  public static Headers set(Headers headers, String author) {
+    Headers rest = remove(headers);
+    return author.isEmpty() ? rest : rest.plus(NAME, HeaderText.encode(author));
+  }
+
+  /** Returns the operation with this author and no other. An empty author means none. */
+  public static Operation set(Operation operation, String author) {
+    return OperationHeaders.replace(operation, set(operation.headers(), author));
+  }
+
+  /** Returns the headers without an author. */
+  public static Headers remove(Headers headers) {
+    if (headers.firstReserved().isEmpty()) {
+      return headers;
+    }
+    String block = new String(headers.block().toArray(), ISO_8859_1);
+    var kept = new StringBuilder(block.length());
+    for (String line : block.split(LINE_END, -1)) {
+      if (!isAuthor(line)) {
+        kept.append(line).append(LINE_END);
+      }
+    }
+    kept.setLength(kept.length() - LINE_END.length());
+    return kept.length() == FRAME_BYTES
+        ? Headers.NONE
+        : Headers.ofBlock(Bytes.wrap(kept.toString().getBytes(ISO_8859_1)));
+  }
+
+  /** Returns the size of stored headers without their author. Allocates nothing. */
+  public static int bytesWithout(Headers headers) {
+    Bytes block = headers.block();
+    int end = block.length() - 2 * LINE_END.length();
+    int start = end;
+    while (start > 0 && block.at(start - 1) != '\n') {
+      start--;
+    }
+    if (end - start < START.length()) {
+      return block.length();
+    }
+    for (int i = 0; i < START.length(); i++) {
+      if (block.at(start + i) != START.charAt(i)) {
+        return block.length();
+      }
+    }
+    int rest = start + LINE_END.length();
+    return rest == FRAME_BYTES ? 0 : rest;
+  }
+}

@@ -46,7 +46,7 @@ class UsageTest {
       value = {
         "kv put settings | missing required parameters: 'KEY', 'VALUE' | holdfast help kv put",
         "kv | holdfast kv needs a command | holdfast help kv",
-        "'' | holdfast needs a command | holdfast help",
+        "\"\" | holdfast needs a command | holdfast help",
         "lock | lock needs the name of a lock | holdfast help lock",
         "lock a ls | use: holdfast lock NAME -- ls | holdfast help lock ls",
         "elect | elect needs the name of an election | holdfast help elect",

@@ -70,6 +70,14 @@ test('shows leaders and job runs', async () => {
   await checkLayout(page, 'jobs');
 });
 
+test('has data on the other pages too', async () => {
+  for (const [tab, text] of [['Leases', /orders-\d/], ['Groups', 'orders'], ['Partitions', 'outbox'], ['Configuration', 'orders-4']]) {
+    await page.follow(tab);
+    await page.locator('nav [aria-current=page]', {hasText: tab}).waitFor();
+    await page.locator('table').getByText(text).first().waitFor();
+  }
+});
+
 test('browses, searches and compares keys', async () => {
   await page.follow('Keys');
   await page.shows('masked secret');

@@ -1,5 +1,8 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.config.ConfigView;
+import io.holdfast.election.Partitions;
+import io.holdfast.locks.Leases;
 import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bucket;
@@ -65,14 +68,14 @@ final class ConsoleDemo {
   }
 
   private void start() throws InterruptedException {
+    startSettings();
     for (int i = 1; i <= SERVICES; i++) {
       startService("orders-" + i);
     }
     startDeadlock();
-    startSettings();
   }
 
-  private void startService(String name) {
+  private void startService(String name) throws InterruptedException {
     Locks locks = Locks.on(store, options(name));
     repeat(() -> hold(locks.mutex("invoice-" + random(41, 43)).acquire(LOCK_TIMEOUT)));
     repeat(() -> hold(locks.semaphore("exports", 2).acquire(LOCK_TIMEOUT)));
@@ -83,6 +86,12 @@ final class ConsoleDemo {
     Elections.on(store, options(name))
         .election("mail-collector")
         .runWhileLeader(Bytes.utf8(name + ":8080"), term -> Thread.sleep(45_000));
+    var _ = Leases.on(store, options(name)).group("orders").join(Bytes.utf8(name + ":8080"));
+    var _ =
+        Partitions.on(store, options(name))
+            .of("outbox", List.of("eu", "us", "asia", "africa"))
+            .repeat(Duration.ofSeconds(2), (_, _) -> false);
+    var _ = ConfigView.on(store, "settings", view -> view.instance(name));
     Jobs.on(store, options(name))
         .start(
             Job.every(

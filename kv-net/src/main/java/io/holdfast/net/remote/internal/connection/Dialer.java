@@ -145,6 +145,11 @@ final class Dialer<C extends ServerConnection> {
     open().filter(replaceable.negate()).forEach(Link::cancelAttempt);
     if (waiting != null) {
       current.forEach(link -> cancelIfNotGreeted(link, waiting));
+      // The fault may have cut such a login off, and it would block its address until the timeout.
+      current.stream()
+          .filter(link -> link.dialsWithoutNeed() && isLoggingIn(link))
+          .filter(link -> link.sinceChange().compareTo(limit) >= 0)
+          .forEach(Link::cancelAttempt);
     }
     Duration first = connected ? interval : context.options().firstBackoff();
     Duration longest = connected ? LONGEST_PAUSE_WHILE_CONNECTED : longestPause(waiting);
@@ -186,7 +191,7 @@ final class Dialer<C extends ServerConnection> {
     if (dialing.stream().filter(Dialer::isLoggingIn).count() < MAX_LOGINS
         && dialing.stream()
             .allMatch(link -> link.sinceChange().compareTo(turn(link, limit)) >= 0)) {
-      candidates.min(mostPromisingFirst()).ifPresent(link -> link.dial(false));
+      candidates.min(mostPromisingFirst()).ifPresent(Link::dialInNeed);
     }
   }
 

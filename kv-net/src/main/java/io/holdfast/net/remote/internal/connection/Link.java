@@ -52,6 +52,7 @@ final class Link<C extends ServerConnection> {
   private @Nullable C open;
   private @Nullable LinkHealth health;
   private @Nullable C attempt;
+  private boolean needed;
 
   /** When the attempt began, or else when a connection last opened or ended. */
   private long changedNanos;
@@ -155,7 +156,19 @@ final class Link<C extends ServerConnection> {
     return context.now() - avoidedUntilNanos < 0;
   }
 
+  /** Returns whether there is an attempt that began while another link served. */
+  boolean dialsWithoutNeed() {
+    return attempt != null && !needed;
+  }
+
+  /** Starts an attempt because no link serves. */
+  void dialInNeed() {
+    dial(false);
+    needed = true;
+  }
+
   void dial(boolean spare) {
+    needed = false;
     C connection = context.factory().create(endpoint);
     attempt = connection;
     changedNanos = context.now();

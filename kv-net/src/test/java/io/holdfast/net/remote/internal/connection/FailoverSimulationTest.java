@@ -174,6 +174,28 @@ class FailoverSimulationTest {
         });
   }
 
+  @Test
+  void shouldNotWaitForTheLoginOfASpareThatWasSilentlyDropped() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        world -> {
+          world.servers.set("n2", State.DOWN);
+          world.scheduler.advance(ofMillis(100));
+          world.servers.loginTime = ofMillis(200);
+          world.servers.set("n2", State.HEALTHY);
+          assertTrue(
+              world.scheduler.runUntil(
+                  () -> world.loggedIn().contains("n2"), Duration.ofMinutes(1)));
+
+          world.servers.forgetConnections();
+          world.servers.set("n1", State.HUNG);
+          world.servers.set("n3", State.HUNG);
+
+          assertWithin(ofMillis(2500), world.write());
+        });
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"CURRENT", "RELEASE_0_12"})
   void shouldReturnToTheSilentNodeIfNoOtherServes(Kind kind) {

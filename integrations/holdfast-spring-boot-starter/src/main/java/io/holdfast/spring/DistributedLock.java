@@ -73,7 +73,8 @@ public @interface DistributedLock {
 
   /**
    * {@return the lock name, with optional property placeholders and expressions over the arguments,
-   * as in {@code "order:#{#id}"}}
+   * as in {@code "order:#{#id}"}} Its placeholders are resolved at start-up, and those of the times
+   * at each call.
    */
   @AliasFor("value")
   String name() default "";

@@ -5,12 +5,10 @@ import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.spring.internal.config.SettingsCheck.Target;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import java.io.File;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +30,7 @@ final class CheckedImport {
   private final BucketImport imported;
   private final ConfigView view;
   private final SettingsCheck check;
+  private final AnnotationSettings annotations;
   private final ConfigurableApplicationContext context;
   private final @Nullable AcceptedValues saved;
   private final Duration timeout;
@@ -54,7 +53,9 @@ final class CheckedImport {
     this.view = view;
     this.check = check;
     this.context = context;
-    this.changes = new LiveChanges(imported.bucket, check, logLevels, context);
+    this.annotations = new AnnotationSettings(context);
+    var copies = new CopiedValues(imported, annotations, context);
+    this.changes = new LiveChanges(imported.bucket, check, copies, logLevels, context);
     this.failedBeans = new FailedBeans(check.targets(), context);
     ((DefaultConfigView) view).reportFailedBeans(failedBeans::names);
     this.saved =
@@ -71,7 +72,7 @@ final class CheckedImport {
   void load(Settings values) {
     seen = values;
     var statics = new StaticSettings(check.targets(), values);
-    var problems = check.problems(imported, values);
+    var problems = problems(values);
     Optional<Settings> substitute = problems.isEmpty() ? Optional.empty() : lastValid(statics);
     if (substitute.isPresent()) {
       applied = substitute.get();
@@ -82,10 +83,10 @@ final class CheckedImport {
     }
     // Without a substitute, Spring has the last word, but its report would quote the value.
     if (substitute.isEmpty()
-        && problems.values().stream().anyMatch(SettingsCheck::concernsSecret)) {
+        && problems.reasons().stream().anyMatch(SettingsCheck::concernsSecret)) {
       throw new SetupException(
           "Cannot import holdfast:%s: %s."
-              .formatted(bucket(), String.join("; ", problems.values())),
+              .formatted(bucket(), String.join("; ", problems.reasons())),
           "No earlier valid value is known. Correct the setting with 'holdfast config set %s'."
               .formatted(bucket()));
     }
@@ -128,9 +129,13 @@ final class CheckedImport {
    * Undoes the earlier checks, and checks other values. A check calls real setters, which may write
    * static fields, so the last one must be of the values that take effect.
    */
-  private Map<Target, String> recheck(Settings values, StaticSettings statics) {
+  private Problems recheck(Settings values, StaticSettings statics) {
     statics.restore();
-    return check.problems(imported, values);
+    return problems(values);
+  }
+
+  private Problems problems(Settings values) {
+    return new Problems(check.problems(imported, values), annotations.problems(imported, values));
   }
 
   /** Applies the view's values, all or none, and publishes the change. */
@@ -143,11 +148,11 @@ final class CheckedImport {
       return;
     }
     var statics = new StaticSettings(check.targets(), values);
-    var problems = check.problems(imported, values);
+    var problems = problems(values);
     boolean suspect = !problems.isEmpty();
     if (suspect) {
       // What also fails with the values in use is a limit of the check, not of the change.
-      problems.entrySet().removeAll(recheck(applied, statics).entrySet());
+      problems = problems.without(recheck(applied, statics));
     }
     report(problems, snapshot.revision());
     if (suspect) {
@@ -178,20 +183,27 @@ final class CheckedImport {
     return imported.apply(values, context.getEnvironment().getPropertySources());
   }
 
-  private void report(Map<Target, String> problems, long revision) {
+  private void report(Problems problems, long revision) {
     var rejections = new TreeMap<String, ConfigValue.Rejection>();
-    problems.forEach((target, why) -> {
+    for (String why : problems.reasons()) {
       log.warn(
           "Rejected revision {} of bucket '{}'; correct the setting: {}", revision, bucket(), why);
-      var rejection = new ConfigValue.Rejection(revision, why);
-      rejections.put(target.prefix().toString(), rejection);
-      // A rollout is judged by the names of the rejections, so name its other keys too.
-      for (String key : check.placeholders(imported, seen, target)) {
-        if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
-          rejections.putIfAbsent(key, rejection);
-        }
-      }
-    });
+    }
+    problems
+        .ofAnnotations()
+        .forEach((key, why) -> rejections.put(key, new ConfigValue.Rejection(revision, why)));
+    problems
+        .ofBeans()
+        .forEach((target, why) -> {
+          var rejection = new ConfigValue.Rejection(revision, why);
+          rejections.put(target.prefix().toString(), rejection);
+          // A rollout is judged by the names of the rejections, so name its other keys too.
+          for (String key : check.placeholders(imported, seen, target)) {
+            if (!target.reads(key) && !Objects.equals(seen.get(key), applied.get(key))) {
+              rejections.putIfAbsent(key, rejection);
+            }
+          }
+        });
     ((DefaultConfigView) view).reportRejections(rejections);
   }
 

@@ -23,6 +23,7 @@ final class LiveChanges {
   private final BeanValues values;
   private final UnappliedKeys unapplied;
   private final OutdatedOrders orders;
+  private final CopiedValues copies;
   private final DefaultRestorer restorer;
   private final ApplicationContext context;
   private final Set<String> unknownLevels = new TreeSet<>();
@@ -31,9 +32,11 @@ final class LiveChanges {
   LiveChanges(
       String bucket,
       SettingsCheck check,
+      CopiedValues copies,
       LogLevels logLevels,
       ConfigurableApplicationContext context) {
     this.bucket = bucket;
+    this.copies = copies;
     this.logLevels = logLevels;
     this.values = new BeanValues(check, context.getBeanFactory());
     this.unapplied = new UnappliedKeys(bucket, values);
@@ -48,6 +51,7 @@ final class LiveChanges {
    */
   void prepare(Settings before, Settings after, Set<String> revalued) {
     levelsBefore = logLevels.beforeChange();
+    copies.beforeChange(before);
     values.beforeChange(target ->
         before.isReadBy(target)
             || after.isReadBy(target)
@@ -82,12 +86,15 @@ final class LiveChanges {
       restorer.afterRefresh(before, deleted);
     } finally {
       needRestart.accept(
-          all(unapplied.find(before, revalued), orders.find(changed, Snapshots.order(now).keys())));
+          all(
+              unapplied.find(before, revalued),
+              orders.find(changed, Snapshots.order(now).keys()),
+              copies.find(changed)));
     }
   }
 
-  private List<String> all(List<String> ofBeans, Set<String> ofMaps) {
-    return Stream.of(ofBeans, ofMaps, unknownLevels)
+  private List<String> all(List<String> ofBeans, Set<String> ofMaps, Set<String> copied) {
+    return Stream.of(ofBeans, ofMaps, copied, unknownLevels)
         .flatMap(Collection::stream)
         .distinct()
         .sorted()

@@ -1,9 +1,12 @@
 package io.holdfast.spring.internal.method;
 
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.DistributedLock.Mode;
 import io.holdfast.spring.internal.hold.Libraries;
@@ -14,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
@@ -29,6 +33,7 @@ public record LockDeclaration(
     Duration timeout,
     @Nullable Duration atLeast,
     @Nullable Duration atMost) {
+  private static final Log log = Log.of(LockDeclaration.class);
   private static final Duration ONE_ATTEMPT = Duration.ofMillis(1);
 
   static LockDeclaration of(Method method, ConfigurableBeanFactory beans) {
@@ -37,25 +42,74 @@ public record LockDeclaration(
       var lock =
           Objects.requireNonNull(
               AnnotatedElementUtils.findMergedAnnotation(method, DistributedLock.class));
-      Duration timeout = duration(lock.timeout(), beans);
-      var declared =
-          new LockDeclaration(
-              lock,
-              new LockName(method, Objects.requireNonNull(beans.resolveEmbeddedValue(lock.name()))),
-              timeout.isZero() ? ONE_ATTEMPT : timeout,
-              lock.atLeast().isEmpty() ? null : duration(lock.atLeast(), beans),
-              lock.atMost().isEmpty() ? null : duration(lock.atMost(), beans));
+      UnaryOperator<String> resolver = resolver(beans);
+      var declared = withTimes(lock, new LockName(method, resolver.apply(lock.name())), resolver);
       declared.check(method);
       return declared;
     } catch (IllegalArgumentException | ExpressionException e) {
       throw new SetupException(
           "@DistributedLock on " + method + " is invalid: " + e.getMessage() + ".",
-          "Correct the annotation.");
+          "Correct the annotation, or the property that it refers to.");
     }
   }
 
-  private static Duration duration(String text, ConfigurableBeanFactory beans) {
-    Duration time = DurationStyle.detectAndParse(beans.resolveEmbeddedValue(text));
+  /** Throws if the annotation would be invalid with the placeholders that {@code resolver} has. */
+  public static void checkSettings(
+      Method method, DistributedLock lock, UnaryOperator<String> resolver) {
+    withTimes(lock, new LockName(method, resolver.apply(lock.name())), resolver).checkHoldTimes();
+  }
+
+  /**
+   * Returns this declaration with the times that its placeholders give now, unless they are
+   * invalid. The name stays, because holders of the old and the new name would run together.
+   */
+  LockDeclaration current(ConfigurableBeanFactory beans) {
+    if (!hasPlaceholder(annotation.timeout())
+        && !hasPlaceholder(annotation.atLeast())
+        && !hasPlaceholder(annotation.atMost())) {
+      return this;
+    }
+    try {
+      LockDeclaration now = withTimes(annotation, name, resolver(beans));
+      now.checkHoldTimes();
+      return now;
+    } catch (IllegalArgumentException | ArithmeticException | InvalidArgumentException e) {
+      // A bucket's values are checked beforehand, so this one has another source.
+      log.debug(
+          "Lock '{}' keeps its times, because the new ones are invalid", annotation.name(), e);
+      return this;
+    }
+  }
+
+  private static boolean hasPlaceholder(String text) {
+    return text.contains("${");
+  }
+
+  private static UnaryOperator<String> resolver(ConfigurableBeanFactory beans) {
+    return text -> Objects.requireNonNull(beans.resolveEmbeddedValue(text));
+  }
+
+  private static LockDeclaration withTimes(
+      DistributedLock lock, LockName name, UnaryOperator<String> resolver) {
+    Duration timeout = duration(lock.timeout(), resolver);
+    return new LockDeclaration(
+        lock,
+        name,
+        timeout.isZero() ? ONE_ATTEMPT : timeout,
+        lock.atLeast().isEmpty() ? null : duration(lock.atLeast(), resolver),
+        lock.atMost().isEmpty() ? null : duration(lock.atMost(), resolver));
+  }
+
+  private void checkHoldTimes() {
+    String lock = annotation.name();
+    HoldTimes times = atLeast == null ? HoldTimes.ANY : HoldTimes.ANY.atLeast(lock, atLeast);
+    if (atMost != null) {
+      var _ = times.atMost(lock, atMost);
+    }
+  }
+
+  private static Duration duration(String text, UnaryOperator<String> resolver) {
+    Duration time = DurationStyle.detectAndParse(resolver.apply(text));
     Assert.isTrue(!time.isNegative(), "the duration " + text + " is negative");
     return time;
   }

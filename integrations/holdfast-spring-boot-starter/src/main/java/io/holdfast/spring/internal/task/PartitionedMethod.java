@@ -20,29 +20,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.convert.ConversionService;
-import org.springframework.expression.Expression;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.util.Assert;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** A checked {@link Partitioned} method, and the calls of it. Immutable. */
+/** A checked {@link Partitioned} method, and the calls of it. Thread-safe. */
 final class PartitionedMethod {
   private static final ConversionService TEXT = ApplicationConversionService.getSharedInstance();
 
   final String set;
-  final Duration refresh;
   private final ConfigurableBeanFactory beans;
   private final Object bean;
   private final Method method;
   private final Method invocable;
   private final Partitioned annotation;
-  private final Expression partitions;
+  private volatile PartitionedSettings settings;
 
   /** Throws an unchecked exception that names the mistake if the declaration is invalid. */
   PartitionedMethod(ConfigurableBeanFactory beans, Object bean, Method method) {
@@ -52,9 +48,8 @@ final class PartitionedMethod {
     annotation =
         Objects.requireNonNull(
             AnnotatedElementUtils.findMergedAnnotation(method, Partitioned.class));
-    set = text(annotation.set());
-    refresh = duration(annotation.refresh());
-    partitions = new SpelExpressionParser().parseExpression(text(annotation.partitions()));
+    settings = PartitionedSettings.of(annotation, this::text);
+    set = settings.set();
     Assert.isTrue(
         method.getParameterCount() == 1
             && TEXT.canConvert(String.class, method.getParameterTypes()[0]),
@@ -64,7 +59,6 @@ final class PartitionedMethod {
         "the method must return boolean or void");
     Assert.isTrue(
         !LockDeclaration.hasOwnThread(method), "an @Async call would outlast the ownership");
-    Assert.isTrue(refresh.toMillis() > 0, "refresh must be at least 1 ms");
     invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
   }
@@ -73,15 +67,20 @@ final class PartitionedMethod {
     return Objects.requireNonNull(beans.resolveEmbeddedValue(attribute));
   }
 
-  private Duration duration(String attribute) {
-    return DurationStyle.detectAndParse(text(attribute));
+  Duration refresh() {
+    return settings.refresh();
+  }
+
+  /** Follows changed settings. A running worker keeps its set, idle pause and grace period. */
+  void reload() {
+    settings = PartitionedSettings.of(annotation, this::text);
   }
 
   /** Asks the application for the current partitions. */
   List<String> list() {
     var context = new StandardEvaluationContext(bean);
     context.setBeanResolver(new BeanFactoryResolver(beans));
-    Object found = partitions.getValue(context);
+    Object found = settings.partitions().getValue(context);
     Object values = found instanceof Collection<?> collection ? collection.toArray() : found;
     Assert.isTrue(ObjectUtils.isArray(values), "partitions must give a collection or an array");
     return Stream.of(ObjectUtils.toObjectArray(values)).map(this::nameOf).toList();
@@ -95,10 +94,10 @@ final class PartitionedMethod {
 
   PartitionWorker start(Partitions client) {
     PartitionSet mine = client.of(set, list()).maxConcurrentCalls(annotation.maxConcurrentCalls());
-    if (!annotation.gracePeriod().isEmpty()) {
-      mine = mine.gracePeriod(duration(annotation.gracePeriod()));
+    if (settings.gracePeriod() instanceof Duration period) {
+      mine = mine.gracePeriod(period);
     }
-    return mine.repeat(duration(annotation.idlePause()), this::call);
+    return mine.repeat(settings.idlePause(), this::call);
   }
 
   private boolean call(String partition, Hold hold) throws Exception {

@@ -79,7 +79,7 @@ public final class PartitionedMethods implements SmartLifecycle {
 
   private void refreshLater(PartitionedMethod method, PartitionWorker worker) {
     // The application's query may block, so it must not run on the timer's thread.
-    scheduler.schedule(method.refresh, () -> scheduler.execute(() -> refresh(method, worker)));
+    scheduler.schedule(method.refresh(), () -> scheduler.execute(() -> refresh(method, worker)));
   }
 
   private void refresh(PartitionedMethod method, PartitionWorker worker) {
@@ -87,6 +87,7 @@ public final class PartitionedMethods implements SmartLifecycle {
       return;
     }
     try {
+      method.reload();
       worker.update(method.list());
     } catch (RuntimeException e) {
       log.warn("Cannot list the partitions of '{}'; the last list stays in use", method.set, e);

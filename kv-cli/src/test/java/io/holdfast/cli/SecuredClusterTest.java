@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +157,39 @@ class SecuredClusterTest {
   }
 
   @Test
+  void shouldSearchExactlyTheLockBucketsThatAUserMayRead() throws Exception {
+    Files.writeString(directory.resolve("password"), "pw");
+    Files.writeString(
+        directory.resolve("users.conf"),
+        """
+        authorization { users [
+          {user: team, password: pw, buckets {shop: read}}
+          {user: oncall, password: pw, buckets {"*": read}}
+          {user: denied, password: pw, buckets {"*": read}, permissions {publish {deny: "$JS.API.DIRECT.GET.KV_payroll.>"}}}
+          {user: monitor, password: pw, monitor: true}
+        ] }
+        """);
+    try (var node = start("users.conf");
+        var shop = Locks.on(node.store(), options -> options.bucket("shop").owner("seller"));
+        var payroll = Locks.on(node.store(), options -> options.bucket("payroll").owner("clerk"));
+        var _ = shop.mutex("m").acquire(LONG);
+        var _ = payroll.mutex("m").acquire(LONG)) {
+      String login = " -s " + node.url().orElseThrow() + " --password-file DIR/password --user ";
+      for (String command : List.of("lock why m", "lock ls")) {
+        String all = run(0, command + login + "oncall");
+        assertTrue(all.contains("bucket shop") && all.contains("bucket payroll"), all);
+        for (String user : List.of("team", "denied")) {
+          String own = run(0, command + login + user);
+          assertTrue(own.contains("seller"), own);
+          assertFalse(own.matches("(?s).*(payroll|clerk|holdfast:).*"), own);
+        }
+        String refusal = run(ExitCode.UNAUTHORISED, command + login + "monitor");
+        assertTrue(refusal.contains("'locks: read'"), refusal);
+      }
+    }
+  }
+
+  @Test
   void shouldExitAndNameTheMissingPermission() throws Exception {
     Files.writeString(directory.resolve("password"), "pw");
     Files.writeString(
@@ -181,6 +215,7 @@ class SecuredClusterTest {
       elect observe e% | 'elections: read'
       elect resign e% | 'elections: write'
       lock m% -- true | 'locks: write'
+      lock why m --bucket locks% | 'locks: read'
       lock m --bucket seen% -- true | 'seen: write'
       kv put seen k v% | 'seen: write'
       kv get other k% | 'other: read'

@@ -8,6 +8,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LockStatus;
@@ -15,6 +16,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.net.remote.RemoteStore;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -113,24 +115,48 @@ public abstract class InspectCommand implements Callable<Integer> {
     if (hasNamedBucket()) {
       return Map.of(bucketName(), entries(filters));
     }
-    List<String> usual = StoreBuckets.usualNames(recipeBucket, client);
-    var buckets = StoreBuckets.all(Objects.requireNonNull(connected), usual);
-    if (buckets.coverage() == Coverage.NONE) {
-      return Map.of(bucketName(), entries(filters)); // Fails, and names the missing right.
-    } else if (buckets.coverage() == Coverage.SOME) {
-      warn(StoreBuckets.cannotList(usual));
-    }
     var found = new TreeMap<String, List<Entry>>();
-    for (BucketConfig bucket : buckets.list()) {
-      if (LockLayout.canHoldLocks(bucket) || usual.contains(bucket.name())) {
-        try {
-          found.put(bucket.name(), entries(bucket.name(), filters));
-        } catch (UnauthorisedException _) {
-          warn("this user may not read the bucket '" + bucket.name() + "'");
+    List<String> buckets = lockBuckets(Objects.requireNonNull(connected));
+    for (String bucket : buckets) {
+      try {
+        found.put(bucket, entries(bucket, filters));
+      } catch (UnauthorisedException denied) {
+        if (buckets.size() == 1) {
+          throw denied;
         }
+        warn("this user may not read the bucket '" + bucket + "'");
       }
     }
     return found;
+  }
+
+  private List<String> lockBuckets(KeyValueStore store) throws InterruptedException {
+    List<String> readable = namedByServer(store);
+    if (!readable.isEmpty()) {
+      return readable;
+    }
+    List<String> usual = StoreBuckets.usualNames(recipeBucket, client);
+    var buckets = StoreBuckets.all(store, usual);
+    if (buckets.coverage() == Coverage.NONE) {
+      return List.of(bucketName()); // Reading it fails, and names the missing right.
+    } else if (buckets.coverage() == Coverage.SOME) {
+      warn(StoreBuckets.cannotList(usual));
+    }
+    return buckets.list().stream()
+        .filter(bucket -> LockLayout.canHoldLocks(bucket) || usual.contains(bucket.name()))
+        .map(BucketConfig::name)
+        .toList();
+  }
+
+  /** NATS and servers of 0.12.0 name none. */
+  private static List<String> namedByServer(KeyValueStore store) throws InterruptedException {
+    try {
+      return store instanceof RemoteStore remote && remote.capabilities().ownedKeys()
+          ? Waiting.on(remote.lockBucketsAsync())
+          : List.of();
+    } catch (UnauthorisedException _) {
+      return List.of();
+    }
   }
 
   private void warn(String text) {

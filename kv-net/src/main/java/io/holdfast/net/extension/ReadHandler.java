@@ -14,6 +14,7 @@ import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyFilter;
+import io.holdfast.net.access.Permissions;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.internal.BarrierReads;
 import io.holdfast.net.extension.internal.RangeJson;
@@ -41,6 +42,10 @@ final class ReadHandler {
     this.store = store;
     this.readers = readers;
     this.maxReplyBytes = maxReplyBytes;
+  }
+
+  CompletionStage<Bytes> lockBuckets(Permissions user) {
+    return store.readBarrier().thenApplyAsync(_ -> LockBuckets.reply(store.view(), user), readers);
   }
 
   CompletionStage<Bytes> status(String bucket) {

@@ -1,0 +1,67 @@
+package io.holdfast.net.extension;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.StoreView;
+import io.holdfast.net.access.Permissions;
+import io.holdfast.net.access.internal.ExtensionAuthorizer;
+import io.holdfast.net.extension.ExtensionSubject.Verb;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.json.JsonFields;
+import java.util.List;
+
+/**
+ * The form of {@code INFO} that names the buckets whose locks the user may read. Unlike a listing
+ * of all buckets, it needs no further right.
+ */
+public final class LockBuckets {
+  private static final String FIELD = "lock_buckets";
+
+  /** Keeps a reply with the longest names below the default payload limit. */
+  private static final int MAX_NAMES = 1000;
+
+  private LockBuckets() {}
+
+  /** Encodes the request. */
+  public static Bytes request() {
+    return JsonBody.of(body -> body.number("v", Version.CURRENT).flag(FIELD, true));
+  }
+
+  /** Decodes the reply. It has no names if there are too many, or if the server is of 0.12.0. */
+  public static List<String> read(JsonFields reply) {
+    return reply.has(FIELD) ? reply.texts(FIELD) : List.of();
+  }
+
+  static boolean isRequest(JsonFields request) {
+    return request.flag(FIELD);
+  }
+
+  static Bytes reply(StoreView store, Permissions user) {
+    List<String> names =
+        store.bucketNames().stream()
+            .filter(name -> holdsLocks(store, name) && mayRead(user, name))
+            .limit(MAX_NAMES + 1)
+            .toList();
+    return JsonBody.of(body -> body.texts(FIELD, names.size() > MAX_NAMES ? List.of() : names));
+  }
+
+  private static boolean holdsLocks(StoreView store, String name) {
+    BucketView bucket = store.bucket(name);
+    return bucket != null
+        && (LockLayout.canHoldLocks(bucket.config()) || LockLayout.isDefaultLockBucket(name));
+  }
+
+  private static boolean mayRead(Permissions user, String bucket) {
+    String subject = ExtensionSubject.of(Verb.LIST, bucket);
+    try {
+      var authorizer = new ExtensionAuthorizer(user, subject, bucket);
+      authorizer.checkStatus();
+      authorizer.checkList(List.of(LockLayout.MUTEXES));
+      return user.mayPublish(subject);
+    } catch (UnauthorisedException _) {
+      return false;
+    }
+  }
+}

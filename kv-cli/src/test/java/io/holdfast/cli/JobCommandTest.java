@@ -7,6 +7,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.Work;
 import io.holdfast.testkit.Eventually;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -51,6 +52,37 @@ class JobCommandTest {
 
     assertEquals("job 'report' resumes at its next tick\n", job.done("resume", "report"));
     assertTrue(job.done("status", "report").startsWith("report: not paused\n"), job.printed());
+  }
+
+  @Test
+  void shouldShowAPendingAttemptAndRetryItsTickAtOnce() throws Exception {
+    Work failingOnce =
+        run -> {
+          if (run.attempt() == 1) {
+            throw new IllegalStateException("gateway 503");
+          }
+        };
+    jobs.start(
+        Job.every("bill", Duration.ofDays(300), failingOnce).retrying(2, Duration.ofDays(1)));
+    Eventually.until(LONG, "the job", () -> !jobs.statuses().isEmpty());
+    job.refused(ExitCode.REFUSED, "it has no run yet", "retry", "bill");
+    jobs.trigger("bill");
+    Eventually.until(LONG, "a failure", () -> !jobs.status("bill").pending().isEmpty());
+    String tick = jobs.status("bill").runs().getFirst().scheduled().toString();
+    assertTrue(
+        job.done("status", "bill").contains("attempt 2 of the tick of " + tick + " is due at"));
+    job.refused(ExitCode.USAGE, "a time with its offset", "retry", "bill", "yesterday");
+    job.refused(ExitCode.REFUSED, "no stored run", "retry", "bill", "2020-01-01T03:00+01:00");
+
+    assertEquals("job 'bill' will retry its tick of " + tick + "\n", job.done("retry", "bill"));
+
+    Eventually.until(
+        LONG,
+        "a success",
+        () ->
+            job.done("status", "bill")
+                .contains("run 2 succeeded, attempt 2 of the tick of " + tick));
+    job.refused(ExitCode.REFUSED, "it has succeeded", "retry", "bill", tick);
   }
 
   @Test

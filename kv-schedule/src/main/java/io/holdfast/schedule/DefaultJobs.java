@@ -19,12 +19,14 @@ import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.LocalJobs;
+import io.holdfast.schedule.internal.model.RetryRequest;
 import io.holdfast.schedule.internal.runner.JobControl;
 import io.holdfast.schedule.internal.runner.JobDispatcher;
 import io.holdfast.schedule.internal.runner.JobRunners;
 import io.holdfast.schedule.internal.runner.SpreadDispatcher;
 import io.holdfast.schedule.internal.runner.Successors;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -204,6 +206,12 @@ final class DefaultJobs implements Jobs, LocalJobs {
   public CompletableFuture<Void> triggerAsync(String job) {
     return control.change(
         job, state -> state.isTriggered() ? Optional.empty() : Optional.of(state.trigger()));
+  }
+
+  @Override
+  public CompletableFuture<Void> retryAsync(String job, Instant scheduled) {
+    var request = new RetryRequest(scheduled, scheduler.clock().wallTime());
+    return control.change(job, JobReport.filters(job), request::plan);
   }
 
   @Override

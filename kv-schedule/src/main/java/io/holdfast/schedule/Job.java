@@ -1,9 +1,11 @@
 package io.holdfast.schedule;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.JobSpec;
+import io.holdfast.schedule.internal.model.RetryPolicy;
 import io.holdfast.schedule.internal.model.RunningWork;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.schedule.internal.runner.ThreadWork;
@@ -18,10 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>By default each tick (scheduled time) runs <em>at most once</em>. The leader records a run
  * before starting it, so the tick is lost if the leader crashes before or during the run. With
- * {@link #rerunning}, a recorded tick runs <em>at least once</em>.
+ * {@link #rerunning} or {@link #retrying}, a recorded tick runs <em>at least once</em>.
  */
 public final class Job {
   private static final int MAX_KEPT = 100;
+  private static final int MAX_ATTEMPTS = 1_000;
+  private static final int DEFAULT_ATTEMPTS = 10;
+  private static final Duration DEFAULT_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration DEFAULT_MAX_BACKOFF = Duration.ofHours(1);
 
   private final JobSpec spec;
 
@@ -31,7 +37,7 @@ public final class Job {
 
   /** Creates a job with default settings, whose work need not occupy a thread. */
   static Job of(String name, Ticks ticks, RunningWork.Starter starter) {
-    return new Job(new JobSpec(name, ticks, starter, false, Duration.ofMinutes(1), 20, null));
+    return new Job(new JobSpec(name, ticks, starter, null, Duration.ofMinutes(1), 20, null));
   }
 
   /**
@@ -81,10 +87,61 @@ public final class Job {
    * after being interrupted is also repeated, since it may be incomplete. The work must be
    * idempotent.
    *
+   * <p>A run that fails is {@linkplain #retrying retried}: by default, a tick has 10 attempts, with
+   * a backoff from 1 second, so the last begins after about 8.5 minutes.
+   *
    * @return a copy with this setting
    */
   public Job rerunning() {
-    return with(true, spec.startingDeadline(), spec.kept(), spec.timeLimit());
+    return spec.reruns() ? this : retrying(DEFAULT_ATTEMPTS, DEFAULT_BACKOFF);
+  }
+
+  /**
+   * Retries like {@link #retrying(int, Duration, Duration)}, with a backoff that doubles up to an
+   * hour. A longer one stays as it is.
+   *
+   * @param attempts the number of attempts at a tick, including the first, from 1 to 1,000
+   * @param backoff the wait after the first failure, from 1 millisecond to 365 days
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if an argument is out of range
+   */
+  public Job retrying(int attempts, Duration backoff) {
+    return retrying(attempts, backoff, Durations.max(backoff, DEFAULT_MAX_BACKOFF));
+  }
+
+  /**
+   * Repeats a run that throws or exceeds its time limit, and implies {@link #rerunning}. Every
+   * attempt has the same {@link Run#scheduled}, and a pending one survives a crash or a change of
+   * owner. An interrupted run counts as an attempt, but is repeated even if it was the last.
+   *
+   * <p>A tick that comes due during a backoff runs on time, and the failed tick keeps its attempts.
+   * An attempt can therefore follow a later tick. At most 100 ticks of a job wait for an attempt,
+   * and a further one that fails is not retried.
+   *
+   * @param attempts the number of attempts at a tick, including the first, from 1 to 1,000
+   * @param backoff the wait after the first failure, which doubles after each further one; at least
+   *     1 millisecond
+   * @param maxBackoff the longest wait, from {@code backoff} to 365 days
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if an argument is out of range
+   */
+  public Job retrying(int attempts, Duration backoff, Duration maxBackoff) {
+    if (attempts < 1 || attempts > MAX_ATTEMPTS) {
+      throw new InvalidArgumentException(
+          "job '" + name() + "': attempts must be 1 to " + MAX_ATTEMPTS + ", got " + attempts);
+    }
+    checkDuration("the backoff", backoff, Duration.ofMillis(1));
+    checkDuration("the maximum backoff", maxBackoff, backoff);
+    var retries = new RetryPolicy(attempts, backoff, maxBackoff);
+    return with(retries, spec.startingDeadline(), spec.kept(), spec.timeLimit());
+  }
+
+  private void checkDuration(String what, Duration value, Duration min) {
+    if (value.compareTo(min) < 0 || value.compareTo(Duration.ofDays(365)) > 0) {
+      throw new InvalidArgumentException(
+          "job '%s': %s must be %s to 365 days, got %s"
+              .formatted(name(), what, DurationText.display(min), DurationText.of(value)));
+    }
   }
 
   /**
@@ -97,31 +154,21 @@ public final class Job {
    * @throws InvalidArgumentException if the deadline is out of range
    */
   public Job startingDeadline(Duration latest) {
-    if (latest.compareTo(Duration.ofSeconds(1)) < 0 || latest.compareTo(Duration.ofDays(365)) > 0) {
-      throw new InvalidArgumentException(
-          "job '"
-              + name()
-              + "': the starting deadline must be 1 s to 365 days, got "
-              + DurationText.of(latest));
-    }
-    return with(spec.reruns(), latest, spec.kept(), spec.timeLimit());
+    checkDuration("the starting deadline", latest, Duration.ofSeconds(1));
+    return with(spec.retries(), latest, spec.kept(), spec.timeLimit());
   }
 
   /**
    * Limits how long a run may take. A run that exceeds the limit is interrupted and, once it has
-   * stopped, recorded as failed; it is not repeated. By default there is no limit.
+   * stopped, recorded as failed. Each attempt has the whole limit. By default there is no limit.
    *
    * @param limit the limit, from 1 millisecond to 365 days
    * @return a copy with this setting
    * @throws InvalidArgumentException if the limit is out of range
    */
   public Job timeLimit(Duration limit) {
-    if (limit.compareTo(Duration.ofMillis(1)) < 0 || limit.compareTo(Duration.ofDays(365)) > 0) {
-      throw new InvalidArgumentException(
-          "job '%s': the time limit must be 1 ms to 365 days, got %s"
-              .formatted(name(), DurationText.of(limit)));
-    }
-    return with(spec.reruns(), spec.startingDeadline(), spec.kept(), limit);
+    checkDuration("the time limit", limit, Duration.ofMillis(1));
+    return with(spec.retries(), spec.startingDeadline(), spec.kept(), limit);
   }
 
   /**
@@ -136,7 +183,7 @@ public final class Job {
       throw new InvalidArgumentException(
           "job '" + name() + "': runs to keep must be 1 to " + MAX_KEPT + ", got " + runs);
     }
-    return with(spec.reruns(), spec.startingDeadline(), runs, spec.timeLimit());
+    return with(spec.retries(), spec.startingDeadline(), runs, spec.timeLimit());
   }
 
   /** {@return the job's name} */
@@ -149,9 +196,12 @@ public final class Job {
   }
 
   private Job with(
-      boolean reruns, Duration startingDeadline, int kept, @Nullable Duration timeLimit) {
+      @Nullable RetryPolicy retries,
+      Duration startingDeadline,
+      int kept,
+      @Nullable Duration timeLimit) {
     return new Job(
         new JobSpec(
-            spec.name(), spec.ticks(), spec.starter(), reruns, startingDeadline, kept, timeLimit));
+            spec.name(), spec.ticks(), spec.starter(), retries, startingDeadline, kept, timeLimit));
   }
 }

@@ -8,10 +8,17 @@ import java.util.List;
  * @param job the job's name
  * @param paused whether scheduled runs are suspended
  * @param runs the stored runs, newest first; see {@link Job#keeping}
+ * @param pending the attempts that have yet to start, the earliest due first
  */
-public record JobStatus(String job, boolean paused, List<Run> runs) {
-  /** Creates a status with a copy of the runs. */
+public record JobStatus(String job, boolean paused, List<Run> runs, List<PendingAttempt> pending) {
+  /** Creates a status with copies of the lists. */
   public JobStatus {
     runs = List.copyOf(runs);
+    pending = List.copyOf(pending);
+  }
+
+  /** Creates a status without pending attempts. */
+  public JobStatus(String job, boolean paused, List<Run> runs) {
+    this(job, paused, runs, List.of());
   }
 }

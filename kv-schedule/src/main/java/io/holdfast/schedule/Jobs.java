@@ -6,6 +6,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -24,10 +25,10 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>The processes {@linkplain JobOptions#spread spread} the jobs among them, or {@linkplain
- * JobOptions#onLeader elect a leader} that runs all. Any process can trigger, pause or inspect a
- * job, even without calling {@link #start(Job...) start}. Those operations fail like those of a
- * {@link io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no process
- * has registered the job yet.
+ * JobOptions#onLeader elect a leader} that runs all. Any process can trigger, retry, pause or
+ * inspect a job, even without calling {@link #start(Job...) start}. Those operations fail like
+ * those of a {@link io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no
+ * process has registered the job yet.
  *
  * <p>A run costs about eight small requests, and an idle job one a minute. When several ticks
  * become due during a run, all but the latest are counted as skipped.
@@ -130,9 +131,9 @@ public interface Jobs extends AutoCloseable {
 
   /**
    * {@linkplain #remove Removes} a job from this process and deletes all that is stored about it:
-   * its runs, its pause and a pending trigger. An active run continues, but is not recorded. A
-   * process that still defines the job registers it again as a new one. Succeeds if the job is
-   * unknown, so every process can call it.
+   * its runs, its pause, and pending triggers and attempts. An active run continues, but is not
+   * recorded. A process that still defines the job registers it again as a new one. Succeeds if the
+   * job is unknown, so every process can call it.
    *
    * @param job the job's name
    * @return a future that completes when the job is deleted
@@ -171,8 +172,38 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Suspends scheduled runs and reruns in all processes until {@link #resumeAsync}. An active run
-   * continues.
+   * Requests another attempt at a tick that has failed, was interrupted or was missed, with the
+   * tick's own {@link Run#scheduled} time. It starts as soon as the job is idle, even if the job is
+   * paused or has no attempts left, and ends the tick's backoff. Repeated requests are merged.
+   *
+   * <p>The future fails with {@link io.holdfast.kv.AlreadyExistsException} if the tick is running
+   * or has succeeded, with {@link io.holdfast.kv.NotFoundException} if no {@linkplain Job#keeping
+   * stored run} shows or counts it, and with {@link io.holdfast.kv.LimitExceededException} if 100
+   * other ticks wait for an attempt.
+   *
+   * @param job the job's name
+   * @param scheduled the time of the tick
+   * @return a future that completes when the request is stored
+   */
+  default CompletableFuture<Void> retryAsync(String job, Instant scheduled) {
+    throw new UnsupportedOperationException("this job scheduler cannot retry ticks");
+  }
+
+  /**
+   * Requests another attempt at a tick and returns when the request is stored; see {@link
+   * #retryAsync}.
+   *
+   * @param job the job's name
+   * @param scheduled the time of the tick
+   * @throws InterruptedException if interrupted while waiting
+   */
+  default void retry(String job, Instant scheduled) throws InterruptedException {
+    Waiting.on(retryAsync(job, scheduled));
+  }
+
+  /**
+   * Suspends scheduled runs, reruns and retries in all processes until {@link #resumeAsync}. An
+   * active run continues.
    *
    * @param job the job's name
    * @return a future that completes when the job is paused

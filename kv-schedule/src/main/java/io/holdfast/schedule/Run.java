@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the sequence number, starting at 1
  * @param cause why the run started
  * @param scheduled the time of its tick or, for {@link Cause#TRIGGER}, when the leader saw the
- *     request
+ *     request; the same in every attempt
  * @param started the start time, on the clock of the process that ran it
  * @param ended the end time, or null if it is still running or its process crashed or lost
  *     leadership
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param by the owner label of the process that ran it
  * @param error the failure if the outcome is {@link Outcome#FAILED}, a description of the delay if
  *     the run {@linkplain #isOverrunning overruns}, and otherwise empty
+ * @param attempt which attempt at its tick this run is, starting at 1, or 0 for a missed tick
  */
 public record Run(
     long number,
@@ -33,12 +34,42 @@ public record Run(
     int skipped,
     FencingToken token,
     String by,
-    String error) {
+    String error,
+    int attempt) {
+  /** Creates the first run with this cause, which for a rerun is the second attempt. */
+  public Run(
+      long number,
+      Cause cause,
+      Instant scheduled,
+      Instant started,
+      @Nullable Instant ended,
+      Outcome outcome,
+      int skipped,
+      FencingToken token,
+      String by,
+      String error) {
+    this(
+        number,
+        cause,
+        scheduled,
+        started,
+        ended,
+        outcome,
+        skipped,
+        token,
+        by,
+        error,
+        outcome == Outcome.MISSED ? 0 : cause == Cause.RERUN ? 2 : 1);
+  }
+
   /** The reason a run started. */
   public enum Cause {
     /** The schedule was due. */
     TICK,
-    /** The previous run did not finish; see {@link Job#rerunning}. */
+    /**
+     * Its tick had failed, was interrupted or was missed; see {@link Job#retrying} and {@link
+     * Jobs#retry}.
+     */
     RERUN,
     /** The run was requested with {@link Jobs#trigger}. */
     TRIGGER

@@ -10,7 +10,8 @@ public interface Work {
    * limit}.
    *
    * @param run the current run
-   * @throws Exception to record the run as failed; later ticks still run
+   * @throws Exception to record the run as failed, which {@link Job#retrying} repeats; later ticks
+   *     still run
    */
   void run(Run run) throws Exception;
 }

@@ -49,6 +49,7 @@ final class FleetSimulation {
   private final List<Jobs> fleet = new ArrayList<>();
   private int deaths;
   private boolean added;
+  private boolean failing = true;
 
   /** The chance that a process spreads its jobs. */
   private double spreading;
@@ -101,6 +102,7 @@ final class FleetSimulation {
     if (ledger.done(ONCE) == before || ledger.done(AGAIN) == beforeAgain) {
       ledger.violate("PROGRESS", "one of both jobs", "", "does not run though nothing is wrong");
     }
+    ledger.checkRetried(AGAIN);
     if (added && ledger.done(LATE) == 0) {
       ledger.violate("PROGRESS", LATE, "", "has never run");
     }
@@ -152,10 +154,13 @@ final class FleetSimulation {
                 (scheduler, run, authority) -> {
                   ledger.started(name, run);
                   var length = Duration.ofNanos(lengths.nextLong(2 * period.toNanos()));
+                  if (failing && rerunning.contains(name) && lengths.nextInt(3) == 0) {
+                    return TimedWork.failing(scheduler, length);
+                  }
                   return TimedWork.start(scheduler, length, run, done -> ledger.done(name, done));
                 })
             .startingDeadline(deadline);
-    return rerunning.contains(name) ? job.rerunning() : job;
+    return rerunning.contains(name) ? job.retrying(Ledger.ATTEMPTS, Duration.ofSeconds(1)) : job;
   }
 
   private void strike() {
@@ -163,7 +168,7 @@ final class FleetSimulation {
     var process = processes.get(victim);
     var time = upTo(leaseTtl.multipliedBy(3));
     world.trace().add(process.name(), () -> "is struck, for " + time);
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(15)) {
       case 0 -> {
         process.scheduler().pause();
         world.time().schedule(time, process.scheduler()::resume);
@@ -183,6 +188,7 @@ final class FleetSimulation {
       case 10 -> ask(fleet.get(victim).pauseAsync(random.nextBoolean() ? ONCE : AGAIN));
       case 11 -> replace(victim, random.nextBoolean() ? ONCE : AGAIN);
       case 12 -> addLateJob();
+      case 13 -> ask(fleet.get(victim).retryAsync(AGAIN, ledger.anyTick(AGAIN, random)));
       default -> resume(fleet.get(victim));
     }
   }
@@ -208,6 +214,7 @@ final class FleetSimulation {
   }
 
   private void calmDown() {
+    failing = false;
     world.faults(faults.withoutLosses());
     for (var process : processes) {
       process.scheduler().resume();

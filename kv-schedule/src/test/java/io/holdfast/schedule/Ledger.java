@@ -17,18 +17,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /**
  * Records the job events of a simulated fleet, and finds broken guarantees. Stored records arrive
  * in the store's order, and starts and completions in real order.
  */
 final class Ledger {
+  /** The attempts of a job that runs at least once. */
+  static final int ATTEMPTS = 3;
+
   /** What is known of one job. */
   private static final class Page {
     final Set<Instant> startedTicks = new HashSet<>();
     final Set<Long> started = new HashSet<>();
     final Set<Long> done = new HashSet<>();
     final Map<Long, Run> recorded = new HashMap<>();
+    final Map<Instant, Run> newestOfTick = new TreeMap<>();
     Instant lastTick = Instant.MIN;
     Instant lastDefined = Instant.MIN;
     Instant lastScheduled = Instant.MIN;
@@ -71,8 +77,13 @@ final class Ledger {
     for (Entry entry = bucket.next(seen + 1, JobState.ALL);
         entry != null;
         entry = bucket.next(entry.revision() + 1, JobState.ALL)) {
-      if (entry.key().contains(".run.")) {
-        recorded(JobState.jobOf(entry.key()), requireNonNull(RunRecords.read(entry.value())));
+      if (entry.key().matches(".*[.](re)?run[.].*") && !entry.isMarker()) {
+        String job = JobState.jobOf(entry.key());
+        Run run = requireNonNull(RunRecords.read(entry.value()));
+        if (entry.key().contains(".run.") && run.scheduled().isBefore(page(job).lastScheduled)) {
+          violate("ORDER", job, run, "sets the last tick back");
+        }
+        recorded(job, run);
       } else if (entry.key().endsWith(".ticks")) {
         countsFrom(JobState.jobOf(entry.key()), entry.value().utf8());
       }
@@ -130,6 +141,7 @@ final class Ledger {
       page.newest = run.number();
     }
     page.recorded.put(run.number(), run);
+    page.newestOfTick.put(run.scheduled(), run);
     if (run.outcome() == Outcome.SUCCEEDED && !page.done.contains(run.number())) {
       violate("RECORD", job, run, "is recorded as done, and was not");
     }
@@ -149,6 +161,13 @@ final class Ledger {
       }
       page.lastTick = run.scheduled();
     }
+    Run previous = page.newestOfTick.get(run.scheduled());
+    if (run.isRerun()
+        && (previous == null
+            || previous.outcome() == Outcome.SUCCEEDED
+            || run.attempt() != previous.attempt() + 1)) {
+      violate("RETRY", job, run, "does not follow from " + previous);
+    }
     boolean cutShort = before != null && before.outcome() == Outcome.BEGUN;
     boolean again =
         before != null && run.cause() == Cause.RERUN && run.scheduled().equals(before.scheduled());
@@ -156,6 +175,19 @@ final class Ledger {
       violate("AT LEAST ONCE", job, run, "begins before " + before + " is done");
     }
     page.rerun += again ? 1 : 0;
+  }
+
+  /** Returns a recorded tick, or an unknown time if there is none. */
+  Instant anyTick(String job, RandomGenerator random) {
+    var known = List.copyOf(page(job).newestOfTick.keySet());
+    return known.isEmpty() ? Instant.EPOCH : known.get(random.nextInt(known.size()));
+  }
+
+  /** Checks, long after the last failure, that no failed tick has attempts left. */
+  void checkRetried(String job) {
+    page(job).newestOfTick.values().stream()
+        .filter(run -> run.outcome() == Outcome.FAILED && run.attempt() < ATTEMPTS)
+        .forEach(run -> violate("RETRY", job, run, "was never retried"));
   }
 
   /** A process starts the work of a run. */

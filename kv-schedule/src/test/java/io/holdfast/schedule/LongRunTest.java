@@ -78,8 +78,8 @@ class LongRunTest {
   }
 
   @Test
-  void shouldFailARunAtItsTimeLimitAndNotRepeatIt() {
-    var jobs = start("a", report(true).timeLimit(Duration.ofSeconds(3)).rerunning());
+  void shouldFailARunAtItsTimeLimitAndNotRepeatItAsInterrupted() {
+    var jobs = start("a", report(true).timeLimit(Duration.ofSeconds(3)).retrying(1, Duration.ofSeconds(1)));
 
     pass(20);
 

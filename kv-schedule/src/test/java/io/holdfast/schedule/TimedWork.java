@@ -31,6 +31,14 @@ final class TimedWork implements RunningWork {
     return work;
   }
 
+  /** Work that throws after {@code time}. */
+  static RunningWork failing(Scheduler scheduler, Duration time) {
+    var work = new TimedWork();
+    scheduler.schedule(
+        time, () -> work.ended.completeExceptionally(new IllegalStateException("planted")));
+    return work;
+  }
+
   @Override
   public CompletableFuture<Void> ended() {
     return ended;

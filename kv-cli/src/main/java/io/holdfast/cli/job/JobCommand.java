@@ -7,11 +7,12 @@ import picocli.CommandLine.Command;
 /** Groups the commands for scheduled jobs. */
 @Command(
     name = "job",
-    description = "Inspect, trigger, pause, resume and forget scheduled jobs.",
+    description = "Inspect, trigger, retry, pause, resume and forget scheduled jobs.",
     subcommands = {
       LsCommand.class,
       StatusCommand.class,
       TriggerCommand.class,
+      RetryCommand.class,
       PauseCommand.class,
       ResumeCommand.class,
       RmCommand.class,

@@ -50,7 +50,7 @@ abstract class NamedJobCommand extends FleetCommand {
   }
 
   /** Prints a confirmation as text or JSON. */
-  final void printDone(JobReport job, String text, String field, boolean value) {
+  final void printDone(JobReport job, String text, String field, Object value) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("job", name);
     fields.put("bucket", job.bucket());

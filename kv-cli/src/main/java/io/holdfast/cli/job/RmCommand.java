@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** Deletes what is stored about a job. */
 @Command(
     name = "rm",
-    description = "Forget a retired job: delete its runs, its pause and a pending trigger.")
+    description =
+        "Forget a retired job: delete its runs, its pause, and pending triggers and attempts.")
 final class RmCommand extends NamedJobCommand {
   @Mixin private Confirmation confirmation;
 

@@ -4,6 +4,7 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.schedule.PendingAttempt;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
@@ -46,6 +47,7 @@ final class RunFormat {
       lines.add("warning: a process defines another schedule: " + job.otherSchedule());
     }
     lines.add(schedule(job) + (job.leader().isEmpty() ? "" : ", led by " + job.leader()));
+    job.status().pending().forEach(next -> lines.add(text(job, next)));
     job.status().runs().forEach(run -> lines.add(text(job, run)));
     return lines.stream().map(TerminalText::line).collect(Collectors.joining("\n  "));
   }
@@ -82,6 +84,14 @@ final class RunFormat {
         : text.append(": ").append(run.error()).toString();
   }
 
+  private static String text(JobReport job, PendingAttempt next) {
+    String when =
+        next.requested()
+            ? "was requested"
+            : job.status().paused() ? "waits until the job is resumed" : "is due at " + next.due();
+    return "attempt " + next.attempt() + " of the tick of " + next.scheduled() + " " + when;
+  }
+
   private static String word(Run run) {
     return switch (run.outcome()) {
       case BEGUN -> "was interrupted";
@@ -94,7 +104,7 @@ final class RunFormat {
   private static String cause(Run run) {
     return switch (run.cause()) {
       case TICK -> "due at";
-      case RERUN -> "rerun of";
+      case RERUN -> "attempt " + run.attempt() + " of the tick of";
       case TRIGGER -> "triggered at";
     };
   }
@@ -115,6 +125,16 @@ final class RunFormat {
       fields.put("next_tick", next.toString());
     }
     fields.put("runs", job.status().runs().stream().map(RunFormat::fields).toList());
+    fields.put("pending", job.status().pending().stream().map(RunFormat::fields).toList());
+    return fields;
+  }
+
+  private static Map<String, Object> fields(PendingAttempt next) {
+    var fields = new Fields();
+    fields.put("scheduled", next.scheduled().toString());
+    fields.put("attempt", next.attempt());
+    fields.put("due", next.due().toString());
+    fields.put("requested", next.requested());
     return fields;
   }
 
@@ -122,6 +142,7 @@ final class RunFormat {
     var fields = new Fields();
     fields.put("number", run.number());
     fields.put("cause", run.cause().name().toLowerCase(Locale.ROOT));
+    fields.put("attempt", run.attempt());
     fields.put("outcome", run.outcome().name().toLowerCase(Locale.ROOT));
     fields.put("scheduled", run.scheduled().toString());
     fields.put("started", run.started().toString());

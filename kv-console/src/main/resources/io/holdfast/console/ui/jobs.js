@@ -18,7 +18,7 @@ const OUTCOMES = {
   MISSED: ['warn', 'missed'],
   BEGUN: ['warn', 'interrupted'],
 };
-const CAUSES = {TICK: 'schedule', RERUN: 'rerun', TRIGGER: 'trigger'};
+const CAUSES = {TICK: 'schedule', RERUN: 'retry', TRIGGER: 'trigger'};
 
 const outcome = (job, index, name) => job.running && index === 0 ? ['', 'running'] : OUTCOMES[name];
 const state = job => badge(...STATES[job.state]);
@@ -30,13 +30,28 @@ function nextTick(job, now) {
   return time(['no-process', 'overdue'].includes(job.state) ? `overdue by ${duration(now - job.next)}` : 'due');
 }
 
+function due(job, next, now) {
+  if (next.requested) return 'requested';
+  if (job.state === 'paused') return 'after the pause';
+  return next.due > now ? `in ${duration(next.due - now)}` : 'due';
+}
+
+const pending = (job, now) => job.pending.length > 0 && [h('h2', {}, 'Pending attempts'), table(job.pending, {
+  Tick: next => next.tick,
+  Attempt: next => count(next.attempt),
+  Starts: next => due(job, next, now),
+}), h('h2', {}, 'Runs')];
+
 function details(route, {rows: [job], now}) {
   if (!job) return notice('', 'This job is not registered.');
   return [
     h('p', {}, state(job), job.leader && muted(` The leader is ${job.leader}.`)),
     h('div', {class: 'tiles'}, tile('Schedule', job.schedule || 'unknown'), tile('Next tick', nextTick(job, now))),
+    pending(job, now),
     job.runs.length === 0 ? notice('', 'It has not run yet.') : table(job.runs, {
       Run: run => [count(run.number), muted(` by ${CAUSES[run.cause]}`)],
+      Tick: run => run.tick,
+      Attempt: run => run.attempt > 0 && count(run.attempt),
       Started: run => age(run.started, now, ' ago'),
       Outcome: run => badge(...outcome(job, job.runs.indexOf(run), run.outcome)),
       Took: run => 'millis' in run && duration(run.millis),
@@ -51,7 +66,7 @@ export async function jobs(route, load) {
   const page = await load('jobs');
   return paged(route, page, 'No job is registered.', {
     Job: job => [link({view: 'jobs', bucket: job.bucket, name: job.name}, job.name), !route.bucket && muted(` in ${job.bucket}`)],
-    State: state,
+    State: job => [state(job), job.pending.map(next => muted(` attempt ${next.attempt} ${due(job, next, page.now)}`))],
     Schedule: job => job.schedule,
     'Next tick': job => nextTick(job, page.now),
     'Last run': job => job.runs.length ? age(job.runs[0].started, page.now, ' ago') : muted('never'),

@@ -1,5 +1,6 @@
 package io.holdfast.repository;
 
+import io.holdfast.schedule.Work;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -179,14 +180,17 @@ class JsonPageTest {
     String url = node.url().orElseThrow();
     try (var jobs = Jobs.on(node.store());
         var other = Jobs.on(node.store())) {
-      jobs.start(Job.every("j", Duration.ofDays(300), run -> {}));
+      Work failing = run -> {
+ throw new IllegalStateException("planted");
+};
+ jobs.start(Job.every("j", Duration.ofDays(300), failing));
       Eventually.until(
           LONG,
           "a leader",
           () ->
               !jobs.statuses().isEmpty()
                   && node.store().bucket(Jobs.BUCKET).get("lock.jobs").isPresent());
-      other.start(Job.every("j", Duration.ofDays(600), run -> {}));
+      other.start(Job.every("j", Duration.ofDays(600), failing));
       Eventually.until(
           LONG, "the other schedule", () -> on(url, "job", "ls").contains("other_schedule"));
       printed.put("job ls", on(url, "job", "ls"));
@@ -194,6 +198,8 @@ class JsonPageTest {
       printed.put("job pause", on(url, "job", "pause", "j"));
       printed.put("job resume", on(url, "job", "resume", "j"));
       printed.put("job trigger", on(url, "job", "trigger", "j"));
+      Eventually.until(LONG, "the failure", () -> jobs.status("j").runs().stream().anyMatch(run -> run.ended() != null));
+      printed.put("job retry", on(url, "job", "retry", "j"));
       printed.put("job rm", on(url, "job", "rm", "j", "--force"));
     }
     return printed;

@@ -33,9 +33,13 @@ final class JobProblems {
     return switch (job.state()) {
       case OVERDUE -> job.nextTick();
       case FAILING -> firstFailure(job.status().runs());
-      case MISSED -> job.status().runs().get(0).scheduled();
+      case MISSED -> lastTick(job).orElse(null);
       default -> null;
     };
+  }
+
+  private static Optional<Instant> lastTick(JobReport job) {
+    return job.status().runs().stream().map(Run::scheduled).max(Instant::compareTo);
   }
 
   /** Returns null if the failures may have begun before the oldest run that is kept. */
@@ -54,7 +58,7 @@ final class JobProblems {
 
   /** No tick runs twice, so the job waits until the clock has passed its last one. */
   private static Optional<Problem> ofFutureRun(JobReport job, Instant now) {
-    Instant last = job.status().runs().stream().findFirst().map(Run::scheduled).orElse(now);
+    Instant last = lastTick(job).orElse(now);
     if (!last.isAfter(now.plus(MAX_LEAD)) || job.status().paused() || job.isRetired()) {
       return Optional.empty();
     }
@@ -103,7 +107,7 @@ final class JobProblems {
               Kind.JOB_FAILING,
               job,
               failure == null ? "" : ": " + Problems.message(failure.error()),
-              "Correct the cause ('job trigger' runs it again)");
+              "Correct the cause ('job retry' runs a tick again)");
       case OVERRUNNING ->
           problem(Kind.JOB_OVERRUNNING, job, "", "Give it a time limit or a longer period");
       case MISSED, INTERRUPTED ->
@@ -111,7 +115,7 @@ final class JobProblems {
               Kind.JOB_MISSED,
               job,
               "",
-              "If a late or repeated run is safe, start one with 'job trigger'");
+              "If a late or repeated run is safe, start one with 'job retry'");
     };
   }
 

@@ -6,6 +6,7 @@ import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.schedule.JobStatus;
+import io.holdfast.schedule.PendingAttempt;
 import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -44,7 +45,13 @@ public record JobReport(
 
   /** Matches the keys that describe jobs, narrowly, because any bucket may be searched. */
   public static final List<String> JOB_FILTERS =
-      List.of("job.*.ticks", JobState.SCHEDULES, "job.*.other-schedule", "job.*.run.*");
+      List.of(
+          "job.*.ticks",
+          JobState.SCHEDULES,
+          "job.*.other-schedule",
+          "job.*.run.*",
+          "job.*.rerun.*",
+          "job.*.retries");
 
   /** Also matches the leader, the candidates and the drain locks. */
   public static final List<String> FILTERS =
@@ -66,7 +73,7 @@ public record JobReport(
     /** A run has not stopped at its time limit. */
     OVER_LIMIT,
     OVERRUNNING,
-    /** The last run that ended has failed. */
+    /** The last run that ended has failed, or a failed tick waits for another attempt. */
     FAILING,
     MISSED,
     /** The newest run has no end, and its process no longer leads. */
@@ -104,6 +111,11 @@ public record JobReport(
         .toList();
   }
 
+  /** Returns whether the newest run is active, for a job that was read with {@link #filters}. */
+  static boolean isRunning(JobState job) {
+    return of("", job.entries(), Instant.EPOCH).stream().anyMatch(JobReport::running);
+  }
+
   private static JobReport of(
       String bucket, JobState job, Map<String, Entry> holders, boolean hasProcess, Instant now) {
     JobStatus status = job.status();
@@ -138,8 +150,7 @@ public record JobReport(
     } else if (running && newest != null && newest.isOverrunning()) {
       state = RunRecords.isOverLimit(newest) ? State.OVER_LIMIT : State.OVERRUNNING;
     } else {
-      Run last = status.runs().stream().skip(running ? 1 : 0).findFirst().orElse(null);
-      state = last == null ? State.OK : after(last, running);
+      state = afterRuns(status, running);
     }
     return new JobReport(
         bucket,
@@ -155,6 +166,22 @@ public record JobReport(
             .orElse(""));
   }
 
+  /** A success at an earlier tick does not hide the result of the latest one. */
+  private static State afterRuns(JobStatus status, boolean running) {
+    if (status.pending().stream().anyMatch(next -> !next.requested())) {
+      return State.FAILING;
+    }
+    List<Run> ended = status.runs().stream().skip(running ? 1 : 0).toList();
+    Instant latest = ended.stream().map(Run::scheduled).reduce(Instant.MIN, JobState::later);
+    return Stream.concat(
+            ended.stream().limit(1),
+            ended.stream().filter(run -> run.scheduled().equals(latest)).limit(1))
+        .map(run -> after(run, running))
+        .filter(state -> state != State.OK)
+        .findFirst()
+        .orElse(State.OK);
+  }
+
   /** An active run makes up for a lost one, but only a success ends a series of failures. */
   private static State after(Run last, boolean running) {
     return switch (last.outcome()) {
@@ -167,13 +194,11 @@ public record JobReport(
 
   private static @Nullable Instant nextTick(JobState job, @Nullable Ticks ticks) {
     Instant since = job.since();
-    Run newest = job.newest();
     if (ticks == null || since == null) {
       return null;
     }
     try {
-      return ticks.after(
-          newest != null && newest.scheduled().isAfter(since) ? newest.scheduled() : since);
+      return ticks.after(job.settled(since));
     } catch (DateTimeException | ArithmeticException outOfRange) {
       return null;
     }
@@ -216,9 +241,14 @@ public record JobReport(
       case OVERDUE -> "overdue since " + nextTick;
       case OVER_LIMIT -> "its run has exceeded its time limit and not stopped";
       case OVERRUNNING -> "its run was still active when the next tick was due";
-      case FAILING -> "its last run failed";
+      case FAILING ->
+          status.pending().isEmpty() ? "its last run failed" : awaited(status.pending().getFirst());
       case MISSED -> "its last tick was missed";
       case INTERRUPTED -> "its last run was interrupted";
     };
+  }
+
+  private static String awaited(PendingAttempt next) {
+    return "its tick of %s waits for attempt %s".formatted(next.scheduled(), next.attempt());
   }
 }

@@ -12,14 +12,13 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import io.holdfast.schedule.JobStatus;
+import io.holdfast.schedule.PendingAttempt;
 import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * The stored state of one job at one revision, and compare-and-set transactions based on it.
  * Immutable.
  *
- * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
- * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
- * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change. That of a
- * removed job starts with {@code removed:}. {@code job.<name>.other-schedule} exists while a
- * process defines another schedule, and has that schedule and the label of the process on two
- * lines.
+ * <p>{@link RunHistory} has the keys of the runs. {@code job.<name>.retries} is the {@link
+ * RetryQueue}. {@code job.<name>.trigger} exists while a manual run is pending. {@code
+ * job.<name>.ticks} holds the time from which ticks count, or {@code paused}. {@code
+ * job.<name>.schedule} describes the schedule, to detect a change. That of a removed job starts
+ * with {@code removed:}. {@code job.<name>.other-schedule} exists while a process defines another
+ * schedule, and has that schedule and the label of the process on two lines.
  */
 public final class JobState {
   /** Matches the keys of all jobs. */
@@ -59,21 +58,31 @@ public final class JobState {
 
   private final String job;
   private final List<Entry> entries;
-
-  /** Newest first. */
-  private final List<Run> runs;
+  private final RunHistory history;
+  private final RetryQueue retries;
 
   /** Creates the state from the live entries that match {@link #filter}. */
   public JobState(String job, List<Entry> entries) {
     this.job = job;
     this.entries = entries;
-    this.runs =
-        entries.stream()
-            .filter(entry -> entry.key().startsWith(slot("")))
-            .map(entry -> RunRecords.read(entry.value()))
-            .filter(Objects::nonNull)
-            .sorted(Comparator.comparingLong(Run::number).reversed())
-            .toList();
+    this.history = new RunHistory(job, entries);
+    this.retries = RetryQueue.read(entry(retriesKey()).map(Entry::value).orElse(Bytes.EMPTY));
+  }
+
+  String name() {
+    return job;
+  }
+
+  List<Entry> entries() {
+    return entries;
+  }
+
+  RunHistory history() {
+    return history;
+  }
+
+  RetryQueue retries() {
+    return retries;
   }
 
   /** Returns a filter that matches all keys of a job. */
@@ -93,7 +102,7 @@ public final class JobState {
   }
 
   public JobStatus status() {
-    return new JobStatus(job, isPaused(), runs);
+    return new JobStatus(job, isPaused(), history.runs(), retries.attempts());
   }
 
   /**
@@ -124,9 +133,11 @@ public final class JobState {
             .isPresent();
   }
 
-  /** Returns options to watch the trigger and pause keys of all jobs. */
+  /** Returns options to watch the trigger, pause and retry keys of all jobs. */
   public static WatchOptions controlWatch() {
-    return WatchOptions.matching("job.*.trigger", "job.*.ticks").withoutMarkers().withoutValues();
+    return WatchOptions.matching("job.*.trigger", "job.*.ticks", "job.*.retries")
+        .withoutMarkers()
+        .withoutValues();
   }
 
   /** Returns whether a key starts with a valid job name, as the keys of jobs do. */
@@ -142,7 +153,12 @@ public final class JobState {
 
   /** Returns the newest run, or null if there is none. */
   public @Nullable Run newest() {
-    return runs.isEmpty() ? null : runs.get(0);
+    return history.newest();
+  }
+
+  /** Returns the newest run of the latest tick, or null if there is none. */
+  public @Nullable Run ofLatestTick() {
+    return history.ofLatestTick();
   }
 
   /** Returns whether {@code run} is the newest run and has no recorded end. */
@@ -223,8 +239,8 @@ public final class JobState {
 
   /** Returns the time up to which every tick has been recorded or does not count. */
   Instant settled(Instant since) {
-    Run newest = newest();
-    return newest == null ? since : later(newest.scheduled(), since);
+    Run latest = ofLatestTick();
+    return latest == null ? since : later(latest.scheduled(), since);
   }
 
   static Instant later(Instant one, Instant other) {
@@ -315,6 +331,50 @@ public final class JobState {
     return recording(run, kept).build();
   }
 
+  /** Returns a transaction that stores a further attempt, which is then no longer pending. */
+  Transaction recordRerun(Run run, int kept) {
+    return storing(recording(run, kept), retries.without(run.scheduled())).build();
+  }
+
+  /** Returns the attempt that is to follow a run that has ended, or null. */
+  public @Nullable PendingAttempt attemptAfter(Run run, JobSpec spec) {
+    Instant ended = run.ended();
+    RetryPolicy policy = spec.retries();
+    if (run.outcome() != Run.Outcome.FAILED || ended == null) {
+      return null;
+    }
+    return retries
+        .of(run.scheduled())
+        .map(asked ->
+            new PendingAttempt(run.scheduled(), run.attempt() + 1, asked.due(), asked.requested()))
+        .orElse(
+            policy == null || !retries.hasRoomFor(run.scheduled())
+                ? null
+                : policy.after(run, ended));
+  }
+
+  /** Returns a transaction that stores the end of a run and, atomically, its next attempt. */
+  public Transaction recordEnd(Run run, JobSpec spec) {
+    PendingAttempt next = attemptAfter(run, spec);
+    RetryQueue queue = next == null ? retries.without(run.scheduled()) : retries.with(next);
+    return storing(recording(run, spec.kept()), queue).build();
+  }
+
+  /** Returns a transaction that replaces the pending attempts. */
+  Transaction store(RetryQueue queue) {
+    return storing(Transaction.when(unchanged(ticksKey())), queue).build();
+  }
+
+  private Transaction.Builder storing(Transaction.Builder change, RetryQueue queue) {
+    String key = retriesKey();
+    change.and(unchanged(key));
+    if (queue.equals(retries)) {
+      return change;
+    }
+    return change.then(
+        queue.attempts().isEmpty() ? purge(key) : Operation.Put.of(key, queue.write()));
+  }
+
   /** Returns a transaction that stores {@code run} and consumes the trigger. */
   Transaction consumeTrigger(Run run, int kept) {
     String trigger = triggerKey();
@@ -327,11 +387,14 @@ public final class JobState {
   }
 
   private Transaction.Builder recording(Run run, int kept) {
-    String key = slot(Long.toString(run.number() % kept));
+    String key = history.keyOf(run, kept);
     // A job that has been forgotten meanwhile gets no record.
-    return Transaction.when(unchanged(key))
-        .and(unchanged(ticksKey()))
-        .then(Operation.Put.of(key, RunRecords.write(run)));
+    var change =
+        Transaction.when(unchanged(key))
+            .and(unchanged(ticksKey()))
+            .then(Operation.Put.of(key, RunRecords.write(run)));
+    history.displacedBy(run, kept).forEach(old -> change.then(purge(old)));
+    return change;
   }
 
   private Condition unchanged(String key) {
@@ -352,8 +415,8 @@ public final class JobState {
     return "job." + job + ".ticks";
   }
 
-  private String slot(String number) {
-    return "job." + job + ".run." + number;
+  private String retriesKey() {
+    return "job." + job + ".retries";
   }
 
   private String otherScheduleKey() {

@@ -27,6 +27,9 @@ public final class RunRecords {
     var text = new StringBuilder();
     line(text, "number", Long.toString(run.number()));
     line(text, "cause", run.cause().name().toLowerCase(Locale.ROOT));
+    if (run.cause() == Cause.RERUN) {
+      line(text, "attempt", Integer.toString(run.attempt()));
+    }
     line(text, "scheduled", run.scheduled().toString());
     line(text, "started", run.started().toString());
     if (run.ended() != null) {
@@ -60,17 +63,22 @@ public final class RunRecords {
       }
     }
     try {
-      return new Run(
-          Long.parseLong(part(lines, "number")),
-          Cause.valueOf(part(lines, "cause").toUpperCase(Locale.ROOT)),
-          Instant.parse(part(lines, "scheduled")),
-          Instant.parse(part(lines, "started")),
-          lines.containsKey("ended") ? Instant.parse(part(lines, "ended")) : null,
-          Outcome.valueOf(part(lines, "outcome").toUpperCase(Locale.ROOT)),
-          Integer.parseInt(part(lines, "skipped")),
-          FencingToken.parse(part(lines, "token")),
-          part(lines, "by"),
-          part(lines, "error"));
+      var run =
+          new Run(
+              Long.parseLong(part(lines, "number")),
+              Cause.valueOf(part(lines, "cause").toUpperCase(Locale.ROOT)),
+              Instant.parse(part(lines, "scheduled")),
+              Instant.parse(part(lines, "started")),
+              lines.containsKey("ended") ? Instant.parse(part(lines, "ended")) : null,
+              Outcome.valueOf(part(lines, "outcome").toUpperCase(Locale.ROOT)),
+              Integer.parseInt(part(lines, "skipped")),
+              FencingToken.parse(part(lines, "token")),
+              part(lines, "by"),
+              part(lines, "error"));
+      String attempt = lines.get("attempt");
+      return attempt == null
+          ? run
+          : with(run, run.ended(), run.outcome(), run.error(), Integer.parseInt(attempt));
     } catch (IllegalArgumentException | DateTimeException | InvalidArgumentException foreign) {
       return null;
     }
@@ -106,6 +114,11 @@ public final class RunRecords {
   }
 
   private static Run with(Run run, @Nullable Instant ended, Outcome outcome, String error) {
+    return with(run, ended, outcome, error, run.attempt());
+  }
+
+  private static Run with(
+      Run run, @Nullable Instant ended, Outcome outcome, String error, int attempt) {
     return new Run(
         run.number(),
         run.cause(),
@@ -116,6 +129,7 @@ public final class RunRecords {
         run.skipped(),
         run.token(),
         run.by(),
-        error);
+        error,
+        attempt);
   }
 }

@@ -22,7 +22,9 @@ public record JobControl(KeyValueStore store, String bucket) {
   /** Reads a job's state. Fails if no process has registered the job. */
   public CompletableFuture<JobState> state(String job) {
     JobSpec.checkName(job);
-    return open(job).thenCompose(opened -> state(opened, job)).toCompletableFuture();
+    return open(job)
+        .thenCompose(opened -> state(opened, job, List.of(JobState.filter(job))))
+        .toCompletableFuture();
   }
 
   /** Reads the state of every registered job, sorted by name. */
@@ -41,8 +43,16 @@ public record JobControl(KeyValueStore store, String bucket) {
   /** Commits the transaction that {@code change} computes from the state, retrying on conflict. */
   public CompletableFuture<Void> change(
       String job, Function<JobState, Optional<Transaction>> change) {
+    return change(job, List.of(JobState.filter(job)), change);
+  }
+
+  /** Like {@link #change(String, Function)}, for a state of the keys that match {@code filters}. */
+  public CompletableFuture<Void> change(
+      String job, List<String> filters, Function<JobState, Optional<Transaction>> change) {
     JobSpec.checkName(job);
-    return open(job).thenCompose(opened -> change(opened, job, change)).toCompletableFuture();
+    return open(job)
+        .thenCompose(opened -> change(opened, job, filters, change))
+        .toCompletableFuture();
   }
 
   /** Deletes a job's keys. The job may be unknown, because every process forgets it. */
@@ -75,8 +85,11 @@ public record JobControl(KeyValueStore store, String bucket) {
   }
 
   private static CompletionStage<Void> change(
-      Bucket bucket, String job, Function<JobState, Optional<Transaction>> change) {
-    return state(bucket, job)
+      Bucket bucket,
+      String job,
+      List<String> filters,
+      Function<JobState, Optional<Transaction>> change) {
+    return state(bucket, job, filters)
         .thenCompose(state ->
             change
                 .apply(state)
@@ -84,13 +97,13 @@ public record JobControl(KeyValueStore store, String bucket) {
                 .orElseGet(() -> CompletableFuture.completedStage(null)))
         .thenCompose(result ->
             result instanceof Transaction.Result.Refused
-                ? change(bucket, job, change)
+                ? change(bucket, job, filters, change)
                 : CompletableFuture.completedStage(null));
   }
 
-  private static CompletionStage<JobState> state(Bucket bucket, String job) {
+  private static CompletionStage<JobState> state(Bucket bucket, String job, List<String> filters) {
     return bucket
-        .entriesAsync(JobState.filter(job))
+        .entriesAsync(filters.toArray(String[]::new))
         .thenApply(found -> {
           var state = new JobState(job, found.items());
           if (!state.isKnown()) {

@@ -20,6 +20,12 @@ public interface JobListener {
   /** Called when a run starts, with the delay since its scheduled time. */
   default void started(Duration late) {}
 
+  /** Called instead of {@link #started} for a further attempt, whose delay is intended. */
+  default void retried() {}
+
+  /** Called when a failure is recorded that no attempt follows. */
+  default void gaveUp() {}
+
   /** Called when a run ends. */
   default void ended(Result how, Duration took) {}
 

@@ -16,6 +16,8 @@ public final class JobMeters implements JobListener {
   private final Counter skipped;
   private final Counter overruns;
   private final Counter timeouts;
+  private final Counter retries;
+  private final Counter exhausted;
 
   JobMeters(MeterRegistry registry, String job) {
     meters = new MeterSet(registry, "job", job);
@@ -31,6 +33,11 @@ public final class JobMeters implements JobListener {
         meters.counter(
             "holdfast.job.overruns", "Runs that were still active when a later tick was due");
     timeouts = meters.counter("holdfast.job.timeouts", "Runs that exceeded their time limit");
+    retries =
+        meters.counter(
+            "holdfast.job.retries", "Runs that repeated a failed, interrupted or missed tick");
+    exhausted =
+        meters.counter("holdfast.job.exhausted", "Failed runs that no further attempt follows");
     skipped =
         meters.counter(
             "holdfast.job.skipped",
@@ -45,6 +52,16 @@ public final class JobMeters implements JobListener {
   @Override
   public void started(Duration late) {
     lateness.record(late);
+  }
+
+  @Override
+  public void retried() {
+    retries.increment();
+  }
+
+  @Override
+  public void gaveUp() {
+    exhausted.increment();
   }
 
   @Override

@@ -33,6 +33,7 @@ class RunRecordsTest {
         """
         number: 17
         cause: rerun
+        attempt: 2
         scheduled: 2026-07-06T01:30:00Z
         started: 2026-07-06T01:30:12.500Z
         outcome: begun

@@ -79,7 +79,9 @@ class LongRunTest {
 
   @Test
   void shouldFailARunAtItsTimeLimitAndNotRepeatItAsInterrupted() {
-    var jobs = start("a", report(true).timeLimit(Duration.ofSeconds(3)).retrying(1, Duration.ofSeconds(1)));
+    var jobs =
+        start(
+            "a", report(true).timeLimit(Duration.ofSeconds(3)).retrying(1, Duration.ofSeconds(1)));
 
     pass(20);
 

@@ -44,7 +44,8 @@ class JobRetryUpgradeIT {
     var billing = node.store().createBucket(BucketConfig.builder(BillingWorker.BUCKET).build());
     start(Build.CURRENT, "before");
     await("a second tick", run -> run.number() > 1 && !run.isRerun());
-    Instant failing = Instant.parse(billing.get(BillingWorker.FAILING).orElseThrow().value().utf8());
+    Instant failing =
+        Instant.parse(billing.get(BillingWorker.FAILING).orElseThrow().value().utf8());
     // During the pause, the newest of all records becomes that of the oldest tick.
     jobs.pause(JOB);
     int attempt = requestAttempt(failing);

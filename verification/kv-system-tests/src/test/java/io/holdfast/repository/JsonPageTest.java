@@ -1,6 +1,5 @@
 package io.holdfast.repository;
 
-import io.holdfast.schedule.Work;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.Work;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import java.io.ByteArrayOutputStream;
@@ -180,10 +180,11 @@ class JsonPageTest {
     String url = node.url().orElseThrow();
     try (var jobs = Jobs.on(node.store());
         var other = Jobs.on(node.store())) {
-      Work failing = run -> {
- throw new IllegalStateException("planted");
-};
- jobs.start(Job.every("j", Duration.ofDays(300), failing));
+      Work failing =
+          run -> {
+            throw new IllegalStateException("planted");
+          };
+      jobs.start(Job.every("j", Duration.ofDays(300), failing));
       Eventually.until(
           LONG,
           "a leader",
@@ -198,7 +199,10 @@ class JsonPageTest {
       printed.put("job pause", on(url, "job", "pause", "j"));
       printed.put("job resume", on(url, "job", "resume", "j"));
       printed.put("job trigger", on(url, "job", "trigger", "j"));
-      Eventually.until(LONG, "the failure", () -> jobs.status("j").runs().stream().anyMatch(run -> run.ended() != null));
+      Eventually.until(
+          LONG,
+          "the failure",
+          () -> jobs.status("j").runs().stream().anyMatch(run -> run.ended() != null));
       printed.put("job retry", on(url, "job", "retry", "j"));
       printed.put("job rm", on(url, "job", "rm", "j", "--force"));
     }

@@ -1,8 +1,10 @@
 package io.holdfast.junit;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -17,6 +19,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class HoldfastExtension
     implements ParameterResolver, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Namespace NAMESPACE = Namespace.create(HoldfastExtension.class);
+  private static final String SPRING_EXTENSION =
+      "org.springframework.test.context.junit.jupiter.SpringExtension";
 
   /** Scopes constructor parameters to the test method, unless tests share an instance. */
   @Override
@@ -44,10 +48,25 @@ final class HoldfastExtension
     Class<?> key = cluster ? HoldfastCluster.class : TestStore.class;
     Object value = kept.get(key);
     if (value == null) {
-      value = cluster ? HoldfastCluster.start() : new TestStore();
+      value = cluster ? HoldfastCluster.start() : newStore(context);
       kept.put(key, value);
     }
     return value instanceof TestStore store ? store.part(type) : value;
+  }
+
+  private static TestStore newStore(ExtensionContext context) {
+    TestStore ofBeans = isSpringTest(context) ? SpringStore.join(context) : null;
+    return ofBeans == null ? TestStore.start() : ofBeans;
+  }
+
+  /** Compares names, because Spring may not be on the class path. */
+  private static boolean isSpringTest(ExtensionContext context) {
+    return context.getTestClass().stream()
+            .flatMap(tests ->
+                AnnotationSupport.findRepeatableAnnotations(tests, ExtendWith.class).stream())
+            .flatMap(extensions -> Stream.of(extensions.value()))
+            .anyMatch(extension -> extension.getName().equals(SPRING_EXTENSION))
+        || context.getParent().filter(HoldfastExtension::isSpringTest).isPresent();
   }
 
   @Override
@@ -72,7 +91,7 @@ final class HoldfastExtension
         LeakCheck.LOCKS.check(settings, cluster::heldLocks);
         LeakCheck.WATCHES.check(settings, cluster::openWatches);
       }
-      if (passed && store != null) {
+      if (passed && store != null && !store.isShared()) {
         LeakCheck.LOCKS.check(settings, store::heldLocks);
         store.closeLocks();
         LeakCheck.WATCHES.check(settings, store::openWatches);

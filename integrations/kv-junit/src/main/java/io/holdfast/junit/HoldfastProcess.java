@@ -2,6 +2,7 @@ package io.holdfast.junit;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.command.CommandRules;
+import io.holdfast.kv.internal.SkippingClock.Punctual;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
@@ -14,6 +15,7 @@ import io.holdfast.testkit.simulation.ClientScheduler;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +40,17 @@ public final class HoldfastProcess implements Scheduler {
   private final FaultInjectingLog connection;
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final LocalStore store;
+  private final String lockBucket;
+  private final Clock clock;
   private @Nullable Locks locks;
+  private volatile boolean suspended;
 
-  HoldfastProcess(String name, TestScheduler scheduler, CommandLog log, StateMachine state) {
+  HoldfastProcess(
+      String name, String lockBucket, TestScheduler scheduler, CommandLog log, StateMachine state) {
     this.scheduler = scheduler;
     this.process = scheduler.process(name);
+    this.lockBucket = lockBucket;
+    this.clock = scheduler.skips().clockOf(process.clock());
     this.connection = new FaultInjectingLog(log, scheduler);
     // The process's callbacks are deferred while it is paused; the shared log keeps running.
     this.store =
@@ -66,10 +74,13 @@ public final class HoldfastProcess implements Scheduler {
     return store;
   }
 
-  /** {@return this process's lock client, which uses the bucket {@code locks}} */
+  /**
+   * {@return this process's lock client, which uses the bucket {@code locks} or, in a Spring test,
+   * that of the beans}
+   */
   public synchronized Locks locks() {
     if (locks == null) {
-      locks = Locks.on(store, LocksOptions.on(this).owner(process.name()));
+      locks = Locks.on(store, LocksOptions.on(this).owner(process.name()).bucket(lockBucket));
     }
     return locks;
   }
@@ -87,6 +98,7 @@ public final class HoldfastProcess implements Scheduler {
    * the wall clock advances.
    */
   public void suspend() {
+    suspended = true;
     process.suspend();
   }
 
@@ -152,11 +164,16 @@ public final class HoldfastProcess implements Scheduler {
   /** Resumes the process without waiting for overdue tasks. */
   void wake() {
     process.resume();
+    suspended = false;
+  }
+
+  boolean isSuspended() {
+    return suspended;
   }
 
   @Override
   public Clock clock() {
-    return process.clock();
+    return clock;
   }
 
   @Override
@@ -170,7 +187,52 @@ public final class HoldfastProcess implements Scheduler {
 
   @Override
   public Cancellation schedule(Duration delay, Runnable task) {
-    return process.schedule(delay, () -> scheduler.execute(task));
+    return scheduler
+        .skips()
+        .kept(delay, task, process.schedule(delay, () -> scheduler.execute(task)));
+  }
+
+  @Override
+  public Cancellation repeat(Duration period, Runnable task) {
+    // Holdfast's own short repetitions are the checks of its supervisors.
+    BiFunction<Duration, Runnable, Cancellation> timers =
+        IdleSkips.isPunctual(period, task)
+            ? (delay, each) -> schedule(delay, (Punctual) each::run)
+            : this::scheduleCheck;
+    return new Repetitions(this, timers).repeat(period, task);
+  }
+
+  /** After a skip, a check waits for the overdue timers, which it would otherwise take for lost. */
+  private Cancellation scheduleCheck(Duration delay, Runnable check) {
+    long skipped = scheduler.skips().skippedNanos();
+    return process.schedule(
+        delay,
+        () -> {
+          if (scheduler.skips().skippedNanos() == skipped) {
+            scheduler.executeBrief(check);
+          } else {
+            scheduleCheck(delay, check);
+          }
+        });
+  }
+
+  /** Provides the default repetition on other timers. */
+  private record Repetitions(Scheduler target, BiFunction<Duration, Runnable, Cancellation> timers)
+      implements Scheduler {
+    @Override
+    public Clock clock() {
+      return target.clock();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      target.execute(task);
+    }
+
+    @Override
+    public Cancellation schedule(Duration delay, Runnable task) {
+      return timers.apply(delay, task);
+    }
   }
 
   /** Counts the open watches on this process's store, including those of {@link #locks}. */

@@ -35,6 +35,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Resources injected into a {@code @BeforeAll} method, or into the constructor of a shared test
  * instance, are shared by all tests of the class and its nested classes.
  *
+ * <p>In a Spring test, such as a {@code @SpringBootTest}, the beans use the same store and clock,
+ * which last as long as the cached context. Locks and watches are not checked for leaks there. A
+ * class whose {@code @BeforeAll} method takes a server or a cluster connects its beans itself.
+ *
  * <p>An otherwise passing test fails if it leaves a lock or leadership held, or a watch open, in
  * any bucket of its own store or cluster. The injected {@code Locks} is closed automatically, but
  * the test must release its locks. Background cleanup gets two seconds to finish.

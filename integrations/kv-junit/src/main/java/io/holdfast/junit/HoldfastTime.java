@@ -3,6 +3,7 @@ package io.holdfast.junit;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Controls the clock of a test's store and locks. The clock runs at normal speed, and the test can
@@ -16,7 +17,11 @@ public final class HoldfastTime implements Scheduler {
   private final TestScheduler scheduler;
   private final HoldfastProcess own;
 
-  HoldfastTime(TestScheduler scheduler, HoldfastProcess own) {
+  /** The test's own process and, in a Spring test, that of the beans. */
+  private final List<HoldfastProcess> pausable;
+
+  HoldfastTime(TestScheduler scheduler, HoldfastProcess own, List<HoldfastProcess> pausable) {
+    this.pausable = pausable;
     this.scheduler = scheduler;
     this.own = own;
   }
@@ -24,6 +29,11 @@ public final class HoldfastTime implements Scheduler {
   /**
    * Advances the clock and runs everything that becomes due, such as lease renewals, key expiry and
    * timeouts.
+   *
+   * <p>Idle time is skipped, so days pass quickly. Jobs and the timers that you schedule here run
+   * on time, and leases stay alive. Holdfast's own timers of up to 90 seconds, such as the idle
+   * pause of a partition's task, run once for a whole skip. Nothing is skipped while a key has a
+   * longer TTL than that, or a process is suspended.
    *
    * @param time how far to advance
    * @throws InterruptedException if interrupted while waiting
@@ -35,17 +45,19 @@ public final class HoldfastTime implements Scheduler {
   /**
    * Advances the clock while the test's process is paused, like a long garbage collection. Its
    * leases are not renewed, so a pause longer than the lease TTL (10 seconds by default) loses all
-   * its locks. Every {@link HoldfastProcess} keeps running.
+   * its locks. Every {@link HoldfastProcess} keeps running. In a Spring test, Holdfast's beans are
+   * paused too.
    *
    * @param time the length of the pause
    * @throws InterruptedException if interrupted while waiting
    */
   public void pause(Duration time) throws InterruptedException {
-    own.pause();
+    pausable.forEach(HoldfastProcess::pause);
     try {
       scheduler.advance(time);
     } finally {
-      own.resume();
+      pausable.forEach(HoldfastProcess::wake);
+      scheduler.advance(Duration.ZERO);
     }
   }
 
@@ -62,5 +74,10 @@ public final class HoldfastTime implements Scheduler {
   @Override
   public Cancellation schedule(Duration delay, Runnable task) {
     return own.schedule(delay, task);
+  }
+
+  @Override
+  public Cancellation repeat(Duration period, Runnable task) {
+    return own.repeat(period, task);
   }
 }

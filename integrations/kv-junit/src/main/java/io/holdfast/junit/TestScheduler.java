@@ -1,6 +1,7 @@
 package io.holdfast.junit;
 
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -8,8 +9,8 @@ import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduler of an in-memory test store. Its clock follows real time and jumps forward in {@link
@@ -25,32 +26,23 @@ final class TestScheduler implements Scheduler, AutoCloseable {
   /** Caps each automatic step, so that a stalled machine does not expire a test's locks. */
   private static final Duration MAX_STEP = Duration.ofSeconds(1);
 
-  /** A task that runs longer is assumed to be waiting for the clock to advance. */
-  private static final Duration TASK_TIMEOUT = Duration.ofSeconds(1);
-
-  /** The minimum number of polls before a timeout, in case the whole machine was stalled. */
-  private static final int MIN_POLLS = 100;
-
   private final VirtualScheduler timers = new VirtualScheduler(1);
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(DaemonThreads.named(THREADS));
-  private boolean advancing;
+  private final IdleSkips skips = new IdleSkips(timers);
+  private final BooleanSupplier maySkip;
+  private final TestThreads threads = new TestThreads();
   private boolean closed;
 
-  /**
-   * The number of running tasks started in this round. A round ends when waiting for them times
-   * out.
-   */
-  private int running;
+  /** The thread in {@link #advance}, which alone moves the clock meanwhile. */
+  private volatile @Nullable Thread advancing;
 
-  private int round;
-
-  private TestScheduler() {
+  private TestScheduler(BooleanSupplier maySkip) {
+    this.maySkip = maySkip;
     timers.setWallTime(Instant.now());
   }
 
-  static TestScheduler start() {
-    var started = new TestScheduler();
+  /** Starts the clock, which skips idle time only while {@code maySkip} allows it. */
+  static TestScheduler start(BooleanSupplier maySkip) {
+    var started = new TestScheduler(maySkip);
     DaemonThreads.create(THREADS, started::run).start();
     return started;
   }
@@ -61,28 +53,26 @@ final class TestScheduler implements Scheduler, AutoCloseable {
   }
 
   @Override
-  public synchronized void execute(Runnable task) {
-    int begun = round;
-    threads.execute(() -> {
-      try {
-        task.run();
-      } finally {
-        ended(begun);
-      }
-    });
-    running++;
+  public void execute(Runnable task) {
+    threads.execute(task);
   }
 
-  private synchronized void ended(int begun) {
-    if (begun == round) {
-      running--;
-      notifyAll();
+  /** Runs a task that never blocks. An advance runs so many that it spares them a thread. */
+  void executeBrief(Runnable task) {
+    if (Thread.currentThread().equals(advancing)) {
+      task.run();
+    } else {
+      execute(task);
     }
   }
 
   @Override
   public Cancellation schedule(Duration delay, Runnable task) {
-    return timers.schedule(delay, task);
+    return skips.kept(delay, task, timers.schedule(delay, task));
+  }
+
+  IdleSkips skips() {
+    return skips;
   }
 
   /** Returns a scheduler for a simulated process that can be paused. Its tasks must not block. */
@@ -90,38 +80,51 @@ final class TestScheduler implements Scheduler, AutoCloseable {
     return timers.client(name);
   }
 
-  /** Advances the clock one timer at a time, letting the resulting tasks finish after each. */
-  synchronized void advance(Duration time) throws InterruptedException {
-    while (advancing) {
-      wait();
-    }
-    advancing = true;
+  /**
+   * Advances the clock one timer at a time, letting the resulting tasks finish after each. Skips
+   * the time in which only Holdfast's short timers would run.
+   */
+  void advance(Duration time) throws InterruptedException {
+    takeClock();
     try {
-      if (timers.runUntil(this::interruptedBeforeIdle, time)) {
-        throw new InterruptedException(
-            "interrupted while advancing the clock by " + DurationText.display(time));
-      }
+      long end = skips.after(time);
+      skips.disturb();
+      do {
+        Duration exact = Durations.min(skips.untilSettled(), until(end));
+        if (exact.isZero() && !until(end).isZero()) {
+          skipTowards(end);
+        }
+        if (timers.runUntil(threads::interruptedBeforeIdle, exact)) {
+          throw new InterruptedException(
+              "interrupted while advancing the clock by " + DurationText.display(time));
+        }
+      } while (!until(end).isZero());
     } finally {
-      advancing = false;
-      notifyAll();
+      releaseClock();
     }
   }
 
-  private synchronized boolean interruptedBeforeIdle() {
-    long end = System.nanoTime() + TASK_TIMEOUT.toNanos();
-    try {
-      for (int polls = 0; running > 0; polls++) {
-        if (polls < MIN_POLLS || System.nanoTime() - end < 0) {
-          wait(TICK.toMillis());
-        } else {
-          running = 0;
-          round++;
-        }
-      }
-      return false;
-    } catch (InterruptedException e) {
-      return true;
+  private synchronized void takeClock() throws InterruptedException {
+    while (advancing != null) {
+      wait();
     }
+    advancing = Thread.currentThread();
+  }
+
+  private synchronized void releaseClock() {
+    advancing = null;
+    notifyAll();
+  }
+
+  private void skipTowards(long endNanos) {
+    if (maySkip.getAsBoolean()) {
+      skips.skip(endNanos);
+    }
+    skips.disturb();
+  }
+
+  private Duration until(long nanos) {
+    return Duration.ofNanos(nanos - clock().nanos());
   }
 
   private synchronized void run() {
@@ -133,7 +136,7 @@ final class TestScheduler implements Scheduler, AutoCloseable {
         return;
       }
       long now = System.nanoTime();
-      if (!advancing) {
+      if (advancing == null) {
         timers.advance(Duration.ofNanos(Math.min(now - last, MAX_STEP.toNanos())));
       }
       last = now;

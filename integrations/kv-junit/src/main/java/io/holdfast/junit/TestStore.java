@@ -1,9 +1,6 @@
 package io.holdfast.junit;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.log.CommandLog;
-import io.holdfast.kv.log.DirectLog;
-import io.holdfast.kv.state.StateMachine;
 import io.holdfast.locks.Locks;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory store and the injectable resources built on it, created on demand. Thread-safe:
- * guarded by this object.
+ * The injectable resources of a test on an in-memory store, created on demand. Thread-safe: guarded
+ * by this object.
  */
 final class TestStore implements AutoCloseable {
   private static final Map<Class<?>, Function<TestStore, Object>> PARTS =
@@ -32,18 +29,44 @@ final class TestStore implements AutoCloseable {
           HoldfastServer.class,
           TestStore::server);
 
-  private final TestScheduler scheduler = TestScheduler.start();
-  private final StateMachine state = new StateMachine();
-  private final CommandLog log = DirectLog.open(state, scheduler);
+  private final TestWorld world;
+  private final boolean shared;
+  private final String lockBucket;
   private final List<HoldfastProcess> processes = new ArrayList<>();
 
   /** Processes that the test left paused. They count as crashed, so their watches are not leaks. */
   private final Set<HoldfastProcess> leftPaused = new HashSet<>();
 
-  private final HoldfastProcess own = process("test");
-  private final HoldfastProcess checks = process("checks");
-  private final HoldfastTime time = new HoldfastTime(scheduler, own);
+  private final HoldfastProcess own;
+  private final HoldfastProcess checks;
+  private final HoldfastTime time;
   private @Nullable HoldfastServer server;
+
+  private TestStore(TestWorld world, @Nullable HoldfastProcess application, String lockBucket) {
+    this.world = world;
+    this.shared = application != null;
+    this.lockBucket = lockBucket;
+    this.own = process("test");
+    this.checks = process("checks");
+    this.time =
+        new HoldfastTime(
+            world.scheduler(), own, application == null ? List.of(own) : List.of(own, application));
+  }
+
+  /** Starts a store that ends with these resources. */
+  static TestStore start() {
+    return new TestStore(new TestWorld(), null, Locks.BUCKET);
+  }
+
+  /** Joins the store of an application that outlives these resources. */
+  static TestStore beside(TestWorld world, HoldfastProcess application, String lockBucket) {
+    return new TestStore(world, application, lockBucket);
+  }
+
+  /** Returns whether an application uses the store too, so that a held lock is no leak. */
+  boolean isShared() {
+    return shared;
+  }
 
   static boolean has(Class<?> type) {
     return PARTS.containsKey(type);
@@ -55,7 +78,7 @@ final class TestStore implements AutoCloseable {
   }
 
   private synchronized HoldfastProcess process(String name) {
-    var process = new HoldfastProcess(name, scheduler, log, state);
+    var process = world.start(name, lockBucket);
     processes.add(process);
     return process;
   }
@@ -97,14 +120,15 @@ final class TestStore implements AutoCloseable {
     return open == 0 ? List.of() : List.of(Long.toString(open));
   }
 
-  /** Closes the server, processes, log and scheduler. Idempotent. */
+  /** Closes the server, the processes and, unless it is shared, the store. Idempotent. */
   @Override
   public synchronized void close() {
     if (server != null) {
       server.stop();
     }
-    processes.forEach(HoldfastProcess::close);
-    log.close();
-    scheduler.close();
+    processes.forEach(world::stop);
+    if (!shared) {
+      world.close();
+    }
   }
 }

@@ -12,8 +12,15 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.Job;
+import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.Run;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +36,76 @@ class HoldfastTimeTest {
     try (var held = locks.mutex("a").acquire(LONG)) {
       time.advance(Duration.ofHours(1));
 
+      assertTrue(held.held());
+    }
+  }
+
+  @Test
+  void shouldRunEachNightsAttemptsOnTimeAndKeepALock(
+      KeyValueStore store, Locks locks, HoldfastTime time) throws Exception {
+    var runs = new CopyOnWriteArrayList<Run>();
+    Job nightly =
+        Job.cron(
+            "nightly",
+            "0 3 * * *",
+            ZoneOffset.UTC,
+            run -> {
+              runs.add(run);
+              if (run.number() == 1) {
+                throw new IllegalStateException("planted");
+              }
+            });
+    try (var jobs = Jobs.on(store, LocksOptions.on(time));
+        var held = locks.mutex("a").acquire(LONG)) {
+      jobs.start(nightly.retrying(2, Duration.ofMillis(1)));
+      long before = time.clock().nanos();
+
+      time.advance(Duration.ofDays(10));
+
+      assertEquals(10, Duration.ofNanos(time.clock().nanos() - before).toDays());
+      assertEquals(11, runs.size(), runs::toString);
+      assertEquals(1, runs.stream().map(Run::token).distinct().count());
+      assertTrue(held.held());
+    }
+  }
+
+  @Test
+  void shouldSkipNoTickOfAFrequentJob(KeyValueStore store, HoldfastTime time) throws Exception {
+    var ticks = new CopyOnWriteArrayList<Instant>();
+    try (var jobs = Jobs.on(store, LocksOptions.on(time))) {
+      jobs.start(Job.every("poll", Duration.ofSeconds(30), run -> ticks.add(run.scheduled())));
+
+      time.advance(Duration.ofMinutes(10));
+
+      assertTrue(ticks.size() >= 19, ticks::toString);
+      assertEquals(ticks.getFirst().plusSeconds(30L * (ticks.size() - 1)), ticks.getLast());
+    }
+  }
+
+  @Test
+  void shouldSkipNoTimerOfTheApplication(HoldfastTime time) throws Exception {
+    var calls = new Semaphore(0);
+    // The lambdas of this class would count as Holdfast's own.
+    Runnable foreign = new Thread(calls::release);
+    var timer = time.repeat(Duration.ofSeconds(7), foreign);
+
+    time.advance(Duration.ofSeconds(703));
+    timer.cancel();
+
+    assertTrue(calls.availablePermits() >= 100, calls::toString);
+  }
+
+  @Test
+  void shouldTimeOutALongWaitOnTime(Locks locks, HoldfastProcess other, HoldfastTime time)
+      throws Exception {
+    try (var held = locks.mutex("a").acquire(LONG)) {
+      var waiting = other.locks().mutex("a").acquireAsync(Duration.ofDays(2));
+
+      time.advance(Duration.ofHours(47));
+      assertFalse(waiting.isDone());
+      time.advance(Duration.ofHours(2));
+
+      assertTrue(waiting.isCompletedExceptionally());
       assertTrue(held.held());
     }
   }

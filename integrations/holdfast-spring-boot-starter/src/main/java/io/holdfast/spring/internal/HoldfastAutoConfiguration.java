@@ -5,7 +5,9 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.SharedScheduler;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
@@ -61,10 +63,13 @@ public class HoldfastAutoConfiguration {
    * Options for all recipes. Their scheduler is no bean, because an {@code Executor} bean would
    * turn off Spring Boot's task executor.
    */
-  record Defaults(ThreadScheduler scheduler, LocksOptions options) implements AutoCloseable {
+  record Defaults(Scheduler scheduler, LocksOptions options) implements AutoCloseable {
     @Override
     public void close() {
-      scheduler.close();
+      // A test closes the scheduler that it shares.
+      if (scheduler instanceof ThreadScheduler own) {
+        own.close();
+      }
     }
   }
 
@@ -73,9 +78,12 @@ public class HoldfastAutoConfiguration {
       HoldfastProperties properties,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObservationRegistry> observations,
+      ObjectProvider<SharedScheduler> ofTest,
       ConfigurableBeanFactory beans,
       Environment environment) {
-    var scheduler = ThreadScheduler.create("holdfast-spring");
+    SharedScheduler shared = ofTest.getIfAvailable();
+    Scheduler scheduler =
+        shared == null ? ThreadScheduler.create("holdfast-spring") : shared.scheduler();
     // Looked up on first use, because its handlers may depend on a recipe.
     var registry =
         SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP));

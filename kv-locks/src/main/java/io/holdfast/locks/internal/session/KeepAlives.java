@@ -40,12 +40,13 @@ final class KeepAlives {
 
   KeepAlives(Session session) {
     this.session = session;
-    this.retryNanos = session.clock.nanos();
+    this.retryNanos = session.leaseClock.nanos();
   }
 
   /** Returns whether the store is worth a keep-alive. */
   boolean isAvailable() {
-    return session.openBucket() instanceof LeaseKeeper && session.clock.nanos() - retryNanos >= 0;
+    return session.openBucket() instanceof LeaseKeeper
+        && session.leaseClock.nanos() - retryNanos >= 0;
   }
 
   boolean mayFailOver() {
@@ -88,7 +89,7 @@ final class KeepAlives {
 
   boolean isFull() {
     // Requests that get no reply must not take up the room until they time out.
-    unanswered.removeIf(request -> session.clock.nanos() - request.overdueNanos > 0);
+    unanswered.removeIf(request -> session.leaseClock.nanos() - request.overdueNanos > 0);
     return unanswered.size() >= MAX_UNANSWERED;
   }
 
@@ -127,7 +128,7 @@ final class KeepAlives {
           parts.size() == LeaseKeeper.MAX_LEASES
               || parts.stream().anyMatch(LeaseRenewal.KeepAlive::urgent);
       overdueNanos =
-          session.clock.nanos() + LeaseKeeper.Renewal.shortestTtl(renewals).toNanos() / 4;
+          session.leaseClock.nanos() + LeaseKeeper.Renewal.shortestTtl(renewals).toNanos() / 4;
       unanswered.add(this);
       session.requestUrgent(
           bucket -> keepAlive(bucket, renewals, urgent), this::onReply, this::onError);
@@ -154,7 +155,7 @@ final class KeepAlives {
         parts.forEach(part -> part.lease().onKeepAliveFailed(part, error));
       } else {
         log.debug("The store refused a keep-alive; renewing leases with writes", error);
-        retryNanos = session.clock.nanos() + RETRY_AFTER.toNanos();
+        retryNanos = session.leaseClock.nanos() + RETRY_AFTER.toNanos();
         parts.forEach(part -> part.lease().onKeepAliveRefused(part));
       }
       end();

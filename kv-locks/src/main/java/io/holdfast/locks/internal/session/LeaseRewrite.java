@@ -70,7 +70,7 @@ final class LeaseRewrite {
   }
 
   private void onReply(long number, Timestamp sendTime, long newRevision) {
-    session.renewals.recordRoundTrip(session.clock.nanos() - sendTime.nanos());
+    session.renewals.recordRoundTrip(session.leaseClock.nanos() - sendTime.nanos());
     boolean laterWritesWillFail = number < lastSent && newRevision > revision;
     revision = Math.max(revision, newRevision);
     renewal.onWritten(number, sendTime, laterWritesWillFail);

@@ -13,6 +13,7 @@ import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.internal.ReopeningWatch;
 import io.holdfast.kv.internal.Retry;
+import io.holdfast.kv.internal.SkippingClock;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.internal.logging.Printable;
@@ -80,6 +81,10 @@ public final class Session implements Supervisor.Client {
   public final LocksOptions options;
   public final Scheduler scheduler;
   public final Clock clock;
+
+  /** The clock of lease deadlines and renewals. */
+  final Clock leaseClock;
+
   public final CallerContext context;
 
   /** The safety margin of a lease with the configured TTL; see {@link #margin(Duration)}. */
@@ -138,6 +143,7 @@ public final class Session implements Supervisor.Client {
         new Supervisor("the client of bucket '" + options.bucket() + "'", options.scheduler());
     this.scheduler = supervisor.scheduler();
     this.clock = scheduler.clock();
+    this.leaseClock = SkippingClock.forLeases(clock);
     // Not Optional.map: its lambda would load Micrometer, which may be absent.
     this.events =
         options.meters().isEmpty()
@@ -147,7 +153,7 @@ public final class Session implements Supervisor.Client {
     this.margin = margin(options.leaseTtl());
     this.mailbox = supervisor.mailbox();
     this.outside = new CallerRunsExecutor(scheduler);
-    this.renewals = new RenewalWindow(clock);
+    this.renewals = new RenewalWindow(leaseClock);
     this.keepAlives = new KeepAlives(this);
     this.lateWarning = new LateRenewalWarning(clock);
     this.requests =

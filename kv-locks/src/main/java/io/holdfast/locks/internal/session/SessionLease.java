@@ -116,7 +116,7 @@ public final class SessionLease {
     this.record = record;
     this.plainAtFirst = session.isPlain();
     this.margin = session.margin(record.ttl());
-    this.firstSent = Timestamp.now(session.clock);
+    this.firstSent = Timestamp.now(session.leaseClock);
     this.createBackoff = session.backoff(record.ttl());
     this.removal =
         new LeaseRemoval(
@@ -241,7 +241,7 @@ public final class SessionLease {
   }
 
   private void onCreateError(Throwable error) {
-    long age = session.clock.nanos() - firstSent.nanos();
+    long age = session.leaseClock.nanos() - firstSent.nanos();
     if (!plainAtFirst && session.isPlain()) {
       // A background connection has reached plain NATS. Each waiter must choose its protocol again.
       failCreation(new UnavailableException("the store has only just connected: try again", error));
@@ -285,7 +285,7 @@ public final class SessionLease {
     var instance = new LeaseRef(record.key(), revision);
     var begun =
         new LeaseValidity(
-            session.clock,
+            session.leaseClock,
             ttl(),
             margin,
             firstSent,

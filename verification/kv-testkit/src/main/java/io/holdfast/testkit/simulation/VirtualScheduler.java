@@ -109,6 +109,11 @@ public final class VirtualScheduler implements Scheduler {
     runUntil(() -> false, time);
   }
 
+  /** Moves the clock forward without running tasks. Those that become due run late. */
+  public void skip(Duration time) {
+    clock.moveTo(sum(clock.nanos(), nanosOf(time)));
+  }
+
   private boolean step(long latest) {
     Task next = takeDue(latest);
     if (next == null) {

@@ -146,6 +146,11 @@ public final class Cluster implements ClusterControl {
     return format <= PeerFormats.FORMAT ? formats.allUpgraded(peers()) : clocks.allReport(peers());
   }
 
+  /** Returns whether a peer has answered that it lacks this release's newest format. */
+  public boolean hasOlderPeer() {
+    return clocks.anyIsOlder();
+  }
+
   /**
    * Returns the latest time that the clocks of a majority of the voters have reached, or null if
    * too few are known or this node is not leader. Never blocks.

@@ -96,6 +96,11 @@ final class PeerClocks {
         .allMatch(peer -> known.getOrDefault(peer, OptionalLong.empty()).isPresent());
   }
 
+  /** Returns whether a peer's last answer was that of an earlier release. */
+  boolean anyIsOlder() {
+    return offsets.containsValue(OptionalLong.empty());
+  }
+
   /**
    * Returns the latest time that the clocks of a majority of the voters have reached, or null if
    * too few are known. A peer of an earlier release counts as agreeing with this node.

@@ -68,6 +68,7 @@ class PeerClocksTest {
     clocks.poll(PEERS);
     assertEquals(new WallTime(100), clocks.majorityTime(SELF, VOTERS));
     assertFalse(clocks.allReport(PEERS));
+    assertFalse(clocks.anyIsOlder());
 
     times.put(THREE, 200L);
     clocks.poll(PEERS);
@@ -98,6 +99,7 @@ class PeerClocksTest {
 
     assertEquals(new WallTime(900), clocks.majorityTime(SELF, VOTERS));
     assertFalse(clocks.allReport(PEERS));
+    assertTrue(clocks.anyIsOlder());
     assertFalse(questions.contains(new PeerQuestion.GetClock()));
   }
 }

@@ -100,6 +100,11 @@ public final class MembershipService implements AutoCloseable {
     return cluster.supports(format);
   }
 
+  /** See {@link Cluster#hasOlderPeer}. */
+  public boolean hasOlderPeer() {
+    return cluster.hasOlderPeer();
+  }
+
   /** See {@link Cluster#majorityTime}. */
   public @Nullable WallTime majorityTime() {
     return cluster.majorityTime();

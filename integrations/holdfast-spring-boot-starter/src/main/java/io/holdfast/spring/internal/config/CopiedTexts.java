@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -57,8 +58,11 @@ final class CopiedTexts {
     Object target = unwrapped(instance);
     Class<?> type = ClassUtils.getUserClass(target);
     try {
-      if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-          && definition.getResolvedFactoryMethod() instanceof Method factory) {
+      Method factory =
+          beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+              ? definition.getResolvedFactoryMethod()
+              : null;
+      if (factory != null) {
         texts.addParameters(factory);
       } else {
         Stream.of(type.getDeclaredConstructors()).forEach(texts::addParameters);
@@ -67,14 +71,9 @@ final class CopiedTexts {
     } catch (IllegalStateException | LinkageError unresolvable) {
       // A library bean whose signatures name optional dependencies.
     }
-    boolean schedules =
-        beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false).length
-            > 0;
     for (Method method : AnnotatedMethods.methodsOf(type)) {
       texts.addSetter(method);
-      if (schedules) {
-        texts.addSchedules(method);
-      }
+      texts.addSchedules(method, beans);
     }
     return texts.found;
   }
@@ -117,10 +116,17 @@ final class CopiedTexts {
     }
   }
 
-  private void addSchedules(Method method) {
-    for (Scheduled each :
+  private void addSchedules(Method method, ConfigurableListableBeanFactory beans) {
+    Set<Scheduled> schedules =
         AnnotatedElementUtils.getMergedRepeatableAnnotations(
-            method, Scheduled.class, Schedules.class)) {
+            method, Scheduled.class, Schedules.class);
+    if (schedules.isEmpty()
+        || beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false)
+                .length
+            == 0) {
+      return;
+    }
+    for (Scheduled each : schedules) {
       Stream.of(
               each.cron(),
               each.zone(),

@@ -153,7 +153,9 @@ class JsonPageTest {
       var again = thread.submit(() -> locks.mutex("l").acquire(LONG));
       Eventually.until(LONG, "a waiter", () -> !locks.status("l").waiters().isEmpty());
       printed.put("lock ls", on(url, "lock", "ls"));
-      printed.put("lock why", on(url, "lock", "why", "l"));
+      var why = new TreeSet<>(on(url, "lock", "why", "l"));
+      why.addAll(on(url, "lock", "why", "free"));
+      printed.put("lock why", why);
       printed.put("lock evict", on(url, "lock", "evict", "l"));
       again.get();
     } finally {

@@ -94,7 +94,8 @@ final class PartitionedMethod {
 
   PartitionWorker start(Partitions client) {
     PartitionSet mine = client.of(set, list()).maxConcurrentCalls(annotation.maxConcurrentCalls());
-    if (settings.gracePeriod() instanceof Duration period) {
+    Duration period = settings.gracePeriod();
+    if (period != null) {
       mine = mine.gracePeriod(period);
     }
     return mine.repeat(settings.idlePause(), this::call);

@@ -6,6 +6,7 @@ import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;
 import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.inspect.WaitGraph;
+import io.holdfast.locks.internal.protocol.HolderText;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.ScheduleLabel;
 import io.holdfast.net.json.JsonBody;
@@ -31,7 +32,7 @@ final class LockViews {
     var table = new LockTable(query.entries(LockTable.FILTERS).items());
     List<LockState> locks =
         table.locks().stream()
-            .filter(lock -> query.matches(lock.name()) || query.matches(first(lock).label()))
+            .filter(lock -> query.matches(lock.name()) || matches(query, first(lock)))
             .sorted(Comparator.comparing(lock -> lock.waiters().isEmpty()))
             .toList();
     List<List<WaitGraph.Edge>> deadlocks = new WaitGraph(table).deadlocks();
@@ -62,7 +63,7 @@ final class LockViews {
         }
       }
     }
-    found.removeIf(each -> !query.matches(each.party().label()));
+    found.removeIf(each -> !matches(query, each.party()));
     return JsonBody.of(body ->
         query.page(
             body,
@@ -82,6 +83,10 @@ final class LockViews {
       permits.merge(first.computeIfAbsent(hold, key -> holder), 1, Integer::sum);
     }
     return permits;
+  }
+
+  private static boolean matches(Query query, LockEntry party) {
+    return query.matches(HolderText.who(party.details()));
   }
 
   private static LockEntry first(LockState lock) {
@@ -105,6 +110,9 @@ final class LockViews {
     LockStatus.Holder details = party.details();
     out.text("owner", details.owner())
         .text("host", details.host())
+        .text("application", details.application())
+        .text("thread", details.thread())
+        .text("trace", details.trace())
         .text("mode", party.mode())
         .number("since", details.since().toEpochMilli());
     if (permits > 0) {

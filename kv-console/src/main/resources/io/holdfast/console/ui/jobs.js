@@ -52,7 +52,7 @@ function details(route, {rows: [job], now}) {
       Run: run => [count(run.number), muted(` by ${CAUSES[run.cause]}`)],
       Tick: run => run.tick,
       Attempt: run => run.attempt > 0 && count(run.attempt),
-      Started: run => age(run.started, now, ' ago'),
+      Started: run => [age(run.started, now, ' ago'), ' ', muted(new Date(run.started).toLocaleString())],
       Outcome: run => badge(...outcome(job, job.runs.indexOf(run), run.outcome)),
       Took: run => 'millis' in run && duration(run.millis),
       By: run => run.by,

@@ -7,6 +7,7 @@ const lockLink = (route, {name, kind}) => link({view: route.view, bucket: route.
 const who = party => [
   party.owner,
   party.host && muted(` on ${party.host}`),
+  ['application', 'thread', 'trace'].filter(part => party[part]).map(part => muted(` · ${part} ${party[part]}`)),
   party.mode && [' ', badge('', party.mode)],
   party.permits > 1 && [' ', badge('', `${count(party.permits)} permits`)],
   GRIPS[party.grip] && [' ', badge('warn', GRIPS[party.grip])],

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
-import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
@@ -204,7 +203,7 @@ class AnnotationSettingsTest {
         LONG,
         "a needed restart for " + List.of(keys),
         () ->
-            InstanceReports.needingRestart(node.store(), "shop")
+            Reported.needingRestart(node.store(), "shop")
                 .getOrDefault("shop-a", List.of())
                 .equals(List.of(keys)));
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
-import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
@@ -66,7 +65,7 @@ class ImportedValuesTest {
     Eventually.until(
         LONG,
         "the report of " + key,
-        () -> InstanceReports.needingRestart(node.store(), "shop").containsValue(List.of(key)));
+        () -> Reported.needingRestart(node.store(), "shop").containsValue(List.of(key)));
   }
 
   @Test
@@ -130,7 +129,7 @@ class ImportedValuesTest {
 
       writer.edit().put("region", "east").commit();
       Eventually.until(
-          LONG, "the end", () -> InstanceReports.needingRestart(node.store(), "shop").isEmpty());
+          LONG, "the end", () -> Reported.needingRestart(node.store(), "shop").isEmpty());
     }
   }
 

@@ -8,7 +8,6 @@ import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.Rollout;
-import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
@@ -245,7 +244,7 @@ class LiveSettingsTest {
   }
 
   private List<String> restartKeys() throws InterruptedException {
-    return InstanceReports.needingRestart(node.store(), "shop").values().stream()
+    return Reported.needingRestart(node.store(), "shop").values().stream()
         .flatMap(List::stream)
         .toList();
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.holdfast.config.ConfigValue;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;
-import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
@@ -364,7 +363,7 @@ class SettingStatusTest {
     Eventually.until(
         LONG,
         "the failed beans " + expected,
-        () -> InstanceReports.failedBeans(node.store(), "shop").equals(expected));
+        () -> Reported.failedBeans(node.store(), "shop").equals(expected));
   }
 
   @ConfigurationProperties("topic")

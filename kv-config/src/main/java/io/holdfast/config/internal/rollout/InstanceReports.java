@@ -13,12 +13,9 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.NotFoundException;
-import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.SettingsLayout;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -119,18 +116,6 @@ public final class InstanceReports {
     return new Rejection(Long.parseLong(text.substring(0, blank)), text.substring(blank + 1));
   }
 
-  /** Reads, by instance name, the changed keys that take effect only after a restart. */
-  public static Map<String, List<String>> needingRestart(KeyValueStore store, String bucket)
-      throws InterruptedException {
-    return lists(store, bucket, RESTART);
-  }
-
-  /** Reads, by instance name, the beans that failed to refresh. */
-  public static Map<String, List<String>> failedBeans(KeyValueStore store, String bucket)
-      throws InterruptedException {
-    return lists(store, bucket, FAILED);
-  }
-
   /** Like {@link #read}, with what frameworks add to a report. */
   public static InstanceStatus status(Entry entry) {
     return new InstanceStatus(read(entry), list(entry, RESTART), list(entry, FAILED));
@@ -141,21 +126,7 @@ public final class InstanceReports {
     return listed == null ? List.of() : List.of(listed.split(",", -1));
   }
 
-  private static Map<String, List<String>> lists(KeyValueStore store, String bucket, String field)
-      throws InterruptedException {
-    var lists = new TreeMap<String, List<String>>();
-    try {
-      for (Entry report : Waiting.on(store.bucket(bucketName(bucket)).entriesAsync()).items()) {
-        lists.put(report.key(), list(report, field));
-      }
-      lists.values().removeIf(List::isEmpty);
-      return Collections.unmodifiableMap(lists);
-    } catch (NotFoundException noReports) {
-      return Map.of();
-    }
-  }
-
-  /** Serializes a report for {@link #read}, {@link #needingRestart} and {@link #failedBeans}. */
+  /** Serializes a report for {@link #status}. */
   static String encode(InstanceReport report, List<String> needRestart, List<String> failedBeans) {
     var fields = new TreeMap<String, String>();
     if (!failedBeans.isEmpty()) {

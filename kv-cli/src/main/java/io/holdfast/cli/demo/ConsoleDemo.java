@@ -1,10 +1,9 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.config.ConfigView;
-import io.holdfast.election.Partitions;
-import io.holdfast.locks.Leases;
 import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
@@ -13,6 +12,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;

@@ -18,6 +18,7 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.net.remote.RemoteStore;
 import java.io.PrintWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -127,7 +128,7 @@ public abstract class InspectCommand implements Callable<Integer> {
         warn("this user may not read the bucket '" + bucket + "'");
       }
     }
-    return found;
+    return Collections.unmodifiableMap(found);
   }
 
   private List<String> lockBuckets(KeyValueStore store) throws InterruptedException {

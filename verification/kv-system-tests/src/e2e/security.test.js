@@ -40,6 +40,7 @@ test('adds an application whose printed commands work in its own buckets', async
   await until(() => settings, () => shell(settings).exits(0));
   assert.match(await until(() => command, () => shell(command).exits(0)), /^held$/m);
   assert.match(await shell('. secure/billing.env && holdfast lock a -- holdfast lock why a').exits(0), /^a in bucket locks-billing: /m);
+  assert.doesNotMatch(await shell('. secure/billing.env && holdfast job status absent').exits(1), /denied/);
   // The application's buckets must not outlast its login.
   assert.match(await shell('. secure/billing.env && . secure/admin.env && holdfast lock a -- holdfast lock why a').exits(0), /^a: .* holds it/m);
 });

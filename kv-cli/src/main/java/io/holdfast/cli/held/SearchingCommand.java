@@ -48,6 +48,11 @@ public abstract class SearchingCommand implements Callable<Integer> {
     return Optional.of(buckets).filter(found -> found.coverage() != Coverage.NONE);
   }
 
+  /** Returns a recipe's default bucket for this login. */
+  protected final String defaultBucket(String ofRecipe) {
+    return client.defaultBucket(ofRecipe);
+  }
+
   /** Prints a warning on standard error, unless JSON output was requested. */
   protected final void warn(String text) {
     if (!json) {

@@ -20,7 +20,7 @@ abstract class FleetCommand extends SearchingCommand {
 
   /** Returns the bucket that {@code --bucket} names, or else the default one. */
   private String bucket() {
-    return bucket == null ? Jobs.BUCKET : bucket;
+    return bucket == null ? defaultBucket(Jobs.BUCKET) : bucket;
   }
 
   /** Reads the matching jobs of the named bucket, or else of all. */
@@ -43,7 +43,7 @@ abstract class FleetCommand extends SearchingCommand {
       var found = store.bucket(only).entries(filters.toArray(String[]::new));
       return JobReport.of(only, found.items(), Instant.now());
     } catch (NotFoundException e) {
-      if (only.equals(Jobs.BUCKET)) {
+      if (only.equals(defaultBucket(Jobs.BUCKET))) {
         return List.of();
       }
       // The usual advice, 'kv add', would create a bucket that cannot store jobs.

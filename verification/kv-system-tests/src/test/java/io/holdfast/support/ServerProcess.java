@@ -123,7 +123,11 @@ public final class ServerProcess implements AutoCloseable {
         packaged == null
             ? ChildJvm.small("-Xmx256m")
             : ChildJvm.small("-Xmx256m", archive, "-Xlog:cds*=off").classPath(packaged);
-    return jvm.process(Holdfast.class, arguments).command();
+    List<String> command = jvm.process(Holdfast.class, arguments).command();
+    // As the launcher does. The JVM would write its warnings past the guarded streams.
+    command.addAll(
+        1, List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+    return command;
   }
 
   public long pid() {

@@ -314,6 +314,17 @@ class JobRetryTest {
   }
 
   @Test
+  void shouldNotRepeatASucceededTickWhoseRecordATriggerHasReplaced() {
+    fails = _ -> false;
+    start("a", job().keeping(1));
+    passTo("01:10");
+    get(operator.triggerAsync("bill"));
+    passTo("01:20");
+
+    assertRefused(NotFoundException.class, "no stored run", at("01:00"));
+  }
+
+  @Test
   void shouldRunAnInterruptedTickOnRequestOnceAProcessStarts() {
     start("a", job());
     passTo("01:00.500");

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 final class FaultInjectingLog implements CommandLog {
   private final CommandLog log;
   private final Scheduler network;
+  private final Consumer<Command.Write> onWrite;
   private final Map<String, Queue<Fault>> faults = new ConcurrentHashMap<>();
   private final String client = UUID.randomUUID().toString();
   private final AtomicLong duplicates = new AtomicLong();
@@ -38,8 +40,14 @@ final class FaultInjectingLog implements CommandLog {
     CompletableFuture<Outcome> apply(Command write);
   }
 
-  /** Creates a connection to {@code log}; {@code network} schedules delayed writes. */
-  FaultInjectingLog(CommandLog log, Scheduler network) {
+  /**
+   * Creates a connection to {@code log}.
+   *
+   * @param network schedules delayed writes
+   * @param onWrite called with each write that reaches the log
+   */
+  FaultInjectingLog(CommandLog log, Scheduler network, Consumer<Command.Write> onWrite) {
+    this.onWrite = onWrite;
     this.log = log;
     this.network = network;
   }
@@ -49,7 +57,7 @@ final class FaultInjectingLog implements CommandLog {
   }
 
   void dropNextAnswer(String bucket) {
-    next(bucket).add(write -> log.submit(write).thenCompose(outcome -> indeterminate()));
+    next(bucket).add(write -> send(write).thenCompose(outcome -> indeterminate()));
   }
 
   void delayNextWrite(String bucket, Duration time) {
@@ -65,7 +73,7 @@ final class FaultInjectingLog implements CommandLog {
         .add(write -> {
           Command numbered = numbered(write);
           submitLater(later, numbered);
-          return log.submit(numbered);
+          return send(numbered);
         });
   }
 
@@ -74,8 +82,15 @@ final class FaultInjectingLog implements CommandLog {
     network.schedule(
         time,
         () -> {
-          var _ = log.submit(write);
+          var _ = send(write);
         });
+  }
+
+  private CompletableFuture<Outcome> send(Command command) {
+    if (command instanceof Command.Write write) {
+      onWrite.accept(write);
+    }
+    return log.submit(command);
   }
 
   private Queue<Fault> next(String bucket) {
@@ -110,7 +125,7 @@ final class FaultInjectingLog implements CommandLog {
     } else if (command instanceof Command.KeepAlive keepAlive) {
       fault = next(keepAlive.bucket()).poll();
     }
-    return fault == null ? log.submit(command) : fault.apply(command);
+    return fault == null ? send(command) : fault.apply(command);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.holdfast.junit;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.internal.SkippingClock.Punctual;
-import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.store.LogBackedStore;
@@ -46,12 +45,16 @@ public final class HoldfastProcess implements Scheduler {
   private volatile boolean suspended;
 
   HoldfastProcess(
-      String name, String lockBucket, TestScheduler scheduler, CommandLog log, StateMachine state) {
+      String name,
+      String lockBucket,
+      TestScheduler scheduler,
+      FaultInjectingLog connection,
+      StateMachine state) {
     this.scheduler = scheduler;
     this.process = scheduler.process(name);
     this.lockBucket = lockBucket;
     this.clock = scheduler.skips().clockOf(process.clock());
-    this.connection = new FaultInjectingLog(log, scheduler);
+    this.connection = connection;
     // The process's callbacks are deferred while it is paused; the shared log keeps running.
     this.store =
         new LogBackedStore(

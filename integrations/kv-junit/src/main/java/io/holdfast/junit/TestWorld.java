@@ -1,17 +1,26 @@
 package io.holdfast.junit;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.watch.BucketView;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** An in-memory store, its clock, and the simulated processes that use both. Thread-safe. */
 final class TestWorld implements AutoCloseable {
   private final StateMachine state = new StateMachine();
   private final List<HoldfastProcess> processes = new CopyOnWriteArrayList<>();
+
+  /** The lease time until which the store may remember the ID of a write. */
+  private final AtomicLong idsKeptUntil = new AtomicLong();
+
   private final TestScheduler scheduler = TestScheduler.start(this::maySkip);
   private final CommandLog log = DirectLog.open(state, scheduler);
 
@@ -21,7 +30,8 @@ final class TestWorld implements AutoCloseable {
 
   /** Starts a process whose lock client uses the bucket {@code locks}. */
   HoldfastProcess start(String name, String locks) {
-    var process = new HoldfastProcess(name, locks, scheduler, log, state);
+    var connection = new FaultInjectingLog(log, scheduler, this::noteId);
+    var process = new HoldfastProcess(name, locks, scheduler, connection, state);
     processes.add(process);
     return process;
   }
@@ -33,10 +43,23 @@ final class TestWorld implements AutoCloseable {
     }
   }
 
-  /** A skip ages no key, and a suspended process's clock would not take part in it. */
+  private void noteId(Command.Write write) {
+    BucketView bucket =
+        write.id() instanceof MessageId.None ? null : state.view().bucket(write.bucket());
+    if (bucket != null) {
+      Duration kept =
+          Durations.max(bucket.config().duplicateWindow(), MessageId.Request.SHORTEST_MEMORY);
+      // The write is stamped after this reading.
+      long until = log.leaseNow().nanos() + kept.plusSeconds(1).toNanos();
+      idsKeptUntil.accumulateAndGet(until, Math::max);
+    }
+  }
+
+  /** A skip ages no key or ID, and a suspended process's clock would not take part in it. */
   private boolean maySkip() {
     var view = state.view();
-    return processes.stream().noneMatch(HoldfastProcess::isSuspended)
+    return log.leaseNow().nanos() >= idsKeptUntil.get()
+        && processes.stream().noneMatch(HoldfastProcess::isSuspended)
         && view.bucketNames().stream()
             .map(view::bucket)
             .noneMatch(bucket -> bucket != null && hasLongTtl(bucket));

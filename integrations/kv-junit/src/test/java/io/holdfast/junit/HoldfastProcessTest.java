@@ -140,6 +140,17 @@ class HoldfastProcessTest {
     }
 
     @Test
+    void shouldApplyADuplicateThatOutlastsTheStoresMemory(HoldfastTime time) throws Exception {
+      process.duplicateNextWrite("settings", Duration.ofMinutes(10));
+
+      settings.put("colour", "green");
+      settings.put("colour", "blue");
+      time.advance(Duration.ofMinutes(11));
+
+      assertEquals(Optional.of("green"), colour());
+    }
+
+    @Test
     void shouldInjectFaultsInOrderAndOnlyIntoTheNamedBucket() throws Exception {
       Bucket other = process.store().createBucket(BucketConfig.of("other"));
       process.dropNextWrite("settings");

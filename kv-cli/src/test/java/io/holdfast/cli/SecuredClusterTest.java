@@ -167,6 +167,7 @@ class SecuredClusterTest {
           {user: oncall, password: pw, buckets {"*": read}}
           {user: denied, password: pw, buckets {"*": read}, permissions {publish {deny: "$JS.API.DIRECT.GET.KV_payroll.>"}}}
           {user: monitor, password: pw, monitor: true}
+          {user: lister, password: pw, buckets {"*": manage}, permissions {publish {deny: "$JS.API.DIRECT.GET.>"}}}
         ] }
         """);
     try (var node = start("users.conf");
@@ -185,6 +186,7 @@ class SecuredClusterTest {
         }
         String refusal = run(ExitCode.UNAUTHORISED, command + login + "monitor");
         assertTrue(refusal.contains("'locks: read'"), refusal);
+        run(ExitCode.UNAUTHORISED, command + " --json" + login + "lister");
       }
     }
   }

@@ -122,7 +122,7 @@ public abstract class InspectCommand implements Callable<Integer> {
       try {
         found.put(bucket, entries(bucket, filters));
       } catch (UnauthorisedException denied) {
-        if (buckets.size() == 1) {
+        if (found.isEmpty() && bucket.equals(buckets.getLast())) {
           throw denied;
         }
         warn("this user may not read the bucket '" + bucket + "'");

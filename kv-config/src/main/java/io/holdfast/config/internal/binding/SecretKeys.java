@@ -52,9 +52,11 @@ public final class SecretKeys {
           "(?i)(?<![\\w.-])(?:name|key)[\"']?+\\s*+[:=]\\s*+[\"']?+([\\w.-]++)[\"']?+[\\s,]++"
               + "[\"']?+value[\"']?+\\s*+[:=]");
 
-  /** A command's option whose value is the next word. */
+  /** A command's option whose value is the next word, or the next element in JSON or YAML. */
   private static final Pattern OPTION =
-      Pattern.compile("(?<![\\w-])--([\\w-]++)[ \\t]++(?=[^\\s-])");
+      Pattern.compile(
+          "(?<![\\w-])--([\\w-]++)(?:[ \\t]++(?=[^\\s-])"
+              + "|[\"']\\s*+,\\s*+(?=[\"'][^-])|[\"']?+\\R\\s*+-[ \\t]++(?=[\"']?+[^\\s-]))");
 
   /** In each, the group is a name, and the value follows the match. */
   private static final List<Pattern> NAMES = List.of(FIELD, PAIR, OPTION);

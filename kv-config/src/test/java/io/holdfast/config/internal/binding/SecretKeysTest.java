@@ -72,6 +72,8 @@ class SecretKeysTest {
         "cannot use - name: DB_PASSWORD\n  value: %s in time",
         "cannot use {\"name\": \"API_KEY\", \"value\": \"%s\"} in time",
         "cannot run mysql --password %s in time",
+        "cannot run [\"mysql\", \"--password\", \"%s\"] in time",
+        "cannot run args:\n  - --password\n  - %s\n  - --verbose in time",
         "cannot use -----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY----- in time"
       })
   void shouldMaskOnlyTheSecretInAMessage(String form) {
@@ -92,6 +94,8 @@ class SecretKeysTest {
         "duplicate key: 7",
         "name: HOST\nvalue: db",
         "mysql --password --host db",
+        "[\"mysql\", \"--password\", \"--host\", \"db\"]",
+        "- --password\n- \"--host\"",
         "max_tokens=512 is too small"
       })
   void shouldNotMaskAMessageWithoutSecrets(String message) {

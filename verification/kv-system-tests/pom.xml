@@ -21,7 +21,7 @@
     <starter.reactor.version>3.7.19</starter.reactor.version>
     <cli.target>${project.basedir}/../../kv-cli/target</cli.target>
     <cli.classpath>${cli.target}/kv-cli-${project.version}.jar${path.separator}${cli.target}/lib/*</cli.classpath>
-    <cli.options>-XX:SharedArchiveFile=target/holdfast.jsa -Xlog:cds*=off</cli.options>
+    <cli.options>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:SharedArchiveFile=target/holdfast.jsa -Xlog:cds*=off</cli.options>
   </properties>
 
   <dependencies>

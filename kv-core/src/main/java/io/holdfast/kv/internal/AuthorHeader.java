@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -16,10 +17,11 @@ public final class AuthorHeader {
   public static final String NAME = "Holdfast-Author";
 
   private static final String LINE_END = "\r\n";
+  private static final String VERSION_LINE = "NATS/1.0" + LINE_END;
   private static final String START = NAME + ":";
 
   /** The bytes of a header block without lines. */
-  private static final int FRAME_BYTES = "NATS/1.0\r\n\r\n".length();
+  private static final int FRAME_BYTES = VERSION_LINE.length() + LINE_END.length();
 
   private AuthorHeader() {}
 
@@ -28,8 +30,14 @@ public final class AuthorHeader {
     return headers.first(NAME).map(HeaderText::decode);
   }
 
-  /** Returns whether a reader could take this header line for the author. */
+  /**
+   * Returns whether a reader could take this header line for the author. Some NATS clients also end
+   * a line at a CR or LF that stands alone.
+   */
   public static boolean isAuthor(String line) {
+    if (line.indexOf('\n') >= 0 || line.indexOf('\r') >= 0) {
+      return line.lines().anyMatch(AuthorHeader::isAuthor);
+    }
     int colon = line.indexOf(':');
     return colon >= NAME.length() && line.substring(0, colon).strip().equalsIgnoreCase(NAME);
   }
@@ -47,7 +55,7 @@ public final class AuthorHeader {
 
   /** Returns the headers without an author. */
   public static Headers remove(Headers headers) {
-    if (headers.firstReserved().isEmpty()) {
+    if (headers.isEmpty()) {
       return headers;
     }
     String block = new String(headers.block().toArray(), ISO_8859_1);
@@ -55,6 +63,8 @@ public final class AuthorHeader {
     for (String line : block.split(LINE_END, -1)) {
       if (!isAuthor(line)) {
         kept.append(line).append(LINE_END);
+      } else if (kept.isEmpty()) {
+        kept.append(VERSION_LINE);
       }
     }
     kept.setLength(kept.length() - LINE_END.length());
@@ -63,7 +73,24 @@ public final class AuthorHeader {
         : Headers.ofBlock(Bytes.wrap(kept.toString().getBytes(ISO_8859_1)));
   }
 
-  /** Returns the size of stored headers without their author. Allocates nothing. */
+  /** Returns the first {@link #bytesWithout} bytes of stored headers, as a complete block. */
+  public static Bytes blockWithout(Headers headers) {
+    int length = bytesWithout(headers);
+    if (length == headers.block().length()) {
+      return headers.block();
+    }
+    byte[] block = Arrays.copyOf(headers.block().toArray(), length);
+    if (length > 0) {
+      block[length - 2] = '\r';
+      block[length - 1] = '\n';
+    }
+    return Bytes.wrap(block);
+  }
+
+  /**
+   * Returns the size of stored headers without their author. Allocates nothing. It skips only the
+   * exact form, which no client can store, so that replicas of earlier releases count the same.
+   */
   public static int bytesWithout(Headers headers) {
     Bytes block = headers.block();
     int end = block.length() - 2 * LINE_END.length();
@@ -71,7 +98,7 @@ public final class AuthorHeader {
     while (start > 0 && block.at(start - 1) != '\n') {
       start--;
     }
-    if (end - start < START.length()) {
+    if (end - start < START.length() || start == 0 || block.at(start - 2) != '\r') {
       return block.length();
     }
     for (int i = 0; i < START.length(); i++) {

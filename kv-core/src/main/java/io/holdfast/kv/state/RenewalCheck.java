@@ -16,8 +16,7 @@ final class RenewalCheck {
 
   /** Returns whether {@code put} differs from {@code before} only in decimal numbers. */
   static boolean differsOnlyInNumbers(StoredEntry before, Operation.Put put) {
-    return differsOnlyInNumbers(
-            AuthorHeader.remove(before.headers()).block(), put.headers().block())
+    return differsOnlyInNumbers(AuthorHeader.blockWithout(before.headers()), put.headers().block())
         && differsOnlyInNumbers(before.value(), put.value());
   }
 

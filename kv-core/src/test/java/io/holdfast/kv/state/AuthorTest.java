@@ -88,6 +88,39 @@ class AuthorTest {
     assertInstanceOf(Outcome.Written.class, write("ann", put("a", "10").withTtl(ttl)));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\nHoldfast-Author: bob",
+        "\r\nMine: 1\nHoldfast-Author: bob",
+        "\r\nMine: 1\rholdfast-author : bob"
+      })
+  void shouldReplaceAnAuthorThatFollowsHalfALineEnd(String lines) {
+    write("ann", putWithLines("1", lines));
+
+    assertEquals(Headers.of(AuthorHeader.NAME, "ann"), bench.latest("a").headers());
+  }
+
+  @Test
+  void shouldCountAHeaderThatOnlyEndsLikeAnAuthor() {
+    bench = StateFixture.with(BucketConfig.builder(BUCKET).maxValueBytes(50));
+    String lines = "\r\nMine: 1\nHoldfast-Author: " + "x".repeat(100);
+
+    assertRefused(Code.VALUE_TOO_LARGE, write("", putWithLines("1", lines)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "ann"})
+  void shouldCompareARenewalWithAllHeadersThatAClientHasStored(String author) {
+    String lines = author.isEmpty() ? "\r\nholdfast-author: bob" : "\r\nMine: 1";
+    write(author, putWithLines("9", lines).withTtl(Ttl.of(Duration.ofMinutes(5))));
+    bench.apply(new Command.SetQuota(0));
+
+    assertInstanceOf(
+        Outcome.Written.class,
+        write(author, putWithLines("10", lines).withTtl(Ttl.of(Duration.ofMinutes(5)))));
+  }
+
   @Test
   void shouldKeepAuthorsInASnapshot() throws IOException {
     write("ann", put("a", "1"));
@@ -107,6 +140,12 @@ class AuthorTest {
   private static Command.Write numbered(long number, Operation operation) {
     var id = new MessageId.Request("client", number, 1);
     return new Command.Write(BUCKET, List.of(), List.of(operation), id, LeaseTime.NEVER);
+  }
+
+  private static Operation.Put putWithLines(String value, String lines) {
+    Headers headers = Headers.ofBlock(Bytes.utf8("NATS/1.0" + lines + "\r\n\r\n"));
+    return new Operation.Put(
+        "a", Bytes.utf8(value), headers, Ttl.NONE, null, Operation.Rollup.NONE);
   }
 
   private static Operation.Put put(String key, String value) {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -122,6 +124,34 @@ class AnnotationSettingsTest {
 
       writer.edit().put("late", 3).put("mail.sender", "a").commit();
       awaitRestartOf("late");
+    }
+  }
+
+  static class Limits {
+    final List<ObjectFactory<Integer>> providers = new ArrayList<>();
+
+    @Value("${limit:1}")
+    ObjectProvider<Integer> field;
+
+    Limits(@Value("${limit:1}") ObjectFactory<Integer> parameter, @Value("${copied:1}") int copy) {
+      providers.add(parameter);
+    }
+
+    @Value("${limit:1}")
+    void setLimit(ObjectProvider<Integer> limit) {
+      providers.add(limit);
+    }
+  }
+
+  @Test
+  void shouldNotReportAValueThatAProviderReadsAtEachCall() throws Exception {
+    try (var context = start(Limits.class)) {
+      writer.edit().put("limit", 2).put("copied", 2).commit();
+
+      awaitRestartOf("copied");
+      Limits limits = context.getBean(Limits.class);
+      assertEquals(2, limits.field.getObject());
+      assertEquals(List.of(2, 2), limits.providers.stream().map(ObjectFactory::getObject).toList());
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -85,7 +86,9 @@ final class CopiedTexts {
 
   /** Spring resolves the parameters of other methods, such as a controller's, at each call. */
   private void addSetter(Method method) {
-    addValue(method, () -> false);
+    if (!Stream.of(method.getParameterTypes()).allMatch(CopiedTexts::isProvider)) {
+      addValue(method, () -> false);
+    }
     var annotations = MergedAnnotations.from(method);
     if (annotations.isPresent(Autowired.class) || annotations.isPresent("jakarta.inject.Inject")) {
       addParameters(method);
@@ -93,12 +96,20 @@ final class CopiedTexts {
   }
 
   private void addParameters(Executable injected) {
-    Stream.of(injected.getParameters()).forEach(parameter -> addValue(parameter, () -> false));
+    Stream.of(injected.getParameters())
+        .filter(parameter -> !isProvider(parameter.getType()))
+        .forEach(parameter -> addValue(parameter, () -> false));
+  }
+
+  /** Spring resolves the value of a provider at each call. */
+  private static boolean isProvider(Class<?> type) {
+    return ObjectFactory.class.isAssignableFrom(type)
+        || type.getName().equals("jakarta.inject.Provider");
   }
 
   /** A listener for {@code ConfigChangedEvent} may keep a field current. */
   private void addField(Field field, Object target) {
-    if (!AnnotatedElementUtils.hasAnnotation(field, Value.class)) {
+    if (isProvider(field.getType()) || !AnnotatedElementUtils.hasAnnotation(field, Value.class)) {
       return;
     }
     if (!field.trySetAccessible()) {

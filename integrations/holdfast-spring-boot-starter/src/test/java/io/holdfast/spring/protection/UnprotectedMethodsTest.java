@@ -80,6 +80,40 @@ class UnprotectedMethodsTest {
     }
   }
 
+  static class OfEitherId extends Stock {
+    @DistributedLock("stock:#{#id}")
+    public void move(long id, long other) {
+      take(1, other > 0 ? other : id);
+    }
+  }
+
+  static class WithASwitch extends Stock {
+    public void order(int size) {
+      take(
+          switch (size) {
+            case 0 -> throw new IllegalArgumentException("an empty order");
+            default -> size;
+          },
+          1);
+    }
+  }
+
+  record Box(int count) {}
+
+  static class WithARecordPattern extends Stock {
+    public void order(Object item) {
+      take(
+          switch (item) {
+            case Box(int count) -> count;
+            default -> 1;
+          },
+          1);
+    }
+  }
+
+  /** The compiler gives a public class a bridge to each method of a package-private one. */
+  public static class OfAHiddenSuperclass extends Direct {}
+
   static class ThroughASharedHelper extends Stock {
     @DistributedLock("stock:#{#id}")
     public void locked(long id) {
@@ -164,6 +198,10 @@ class UnprotectedMethodsTest {
     "InInnerClass, InInnerClass.order calls",
     "OfAnotherId, OfAnotherId.move calls",
     "OfAChangedId, OfAChangedId.following calls",
+    "OfEitherId, OfEitherId.move calls",
+    "WithASwitch, WithASwitch.order calls",
+    "WithARecordPattern, WithARecordPattern.order calls",
+    "OfAHiddenSuperclass, Direct.order calls",
     "ThroughASharedHelper, ThroughASharedHelper.order calls",
     "FromItsSuperclass, Template.handle calls",
     "Reference, Reference.task calls",
@@ -187,6 +225,7 @@ class UnprotectedMethodsTest {
       take((int) (price * 2), item);
       counts.forEach(count -> take(count, item));
       helper(item);
+      take(counts.isEmpty() ? 1 : 2, item);
     }
 
     private void helper(long id) {
@@ -201,6 +240,8 @@ class UnprotectedMethodsTest {
       }
     }
   }
+
+  public static class WithBridges extends UnderTheSameLock {}
 
   static class OnOtherObjects implements Consumer<String> {
     @Autowired @Lazy Consumer<String> self;
@@ -267,6 +308,7 @@ class UnprotectedMethodsTest {
   @ValueSource(
       classes = {
         UnderTheSameLock.class,
+        WithBridges.class,
         OnOtherObjects.class,
         WriterReads.class,
         OncePerTick.class

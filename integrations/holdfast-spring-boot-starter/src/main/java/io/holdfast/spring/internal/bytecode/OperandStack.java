@@ -1,9 +1,12 @@
 package io.holdfast.spring.internal.bytecode;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.springframework.asm.Handle;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
@@ -20,6 +23,14 @@ abstract class OperandStack extends MethodVisitor {
   static final int UNKNOWN = -1;
 
   private final List<Integer> slots = new ArrayList<>();
+
+  /** The stacks with which earlier instructions jump to each label. */
+  private final Map<Label, List<Integer>> jumps = new HashMap<>();
+
+  /** The variables that hold the object itself. Around some switches, javac saves the stack. */
+  private final Map<Integer, Integer> copies = new HashMap<>();
+
+  private boolean fallsThrough = true;
 
   /** The local variables that the method assigns. */
   final Set<Integer> assigned = new HashSet<>();
@@ -54,6 +65,36 @@ abstract class OperandStack extends MethodVisitor {
     slots.subList(depth, slots.size()).clear();
   }
 
+  private void jump(Label target) {
+    jumps.merge(target, List.copyOf(slots), this::merge);
+  }
+
+  private void endBranch() {
+    slots.clear();
+    fallsThrough = false;
+  }
+
+  private List<Integer> merge(List<Integer> one, List<Integer> other) {
+    return IntStream.range(0, Math.min(one.size(), other.size()))
+        .mapToObj(i -> either(one.get(i), other.get(i)))
+        .toList();
+  }
+
+  /** A value is a parameter only on all paths, but the object itself on any. */
+  private int either(int one, int other) {
+    return one == other || isSelf(one) ? one : isSelf(other) ? other : UNKNOWN;
+  }
+
+  @Override
+  public void visitLabel(Label label) {
+    if (fallsThrough) {
+      jump(label);
+    }
+    slots.clear();
+    slots.addAll(jumps.getOrDefault(label, List.of()));
+    fallsThrough = true;
+  }
+
   @Override
   public void visitFrame(int type, int locals, Object[] local, int values, Object[] stack) {
     int depth = 0;
@@ -78,7 +119,7 @@ abstract class OperandStack extends MethodVisitor {
     } else if (opcode >= Opcodes.IAND && opcode <= Opcodes.LXOR) {
       compute(2 * width, width);
     } else if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
-      resize(0);
+      endBranch();
     } else {
       visitIrregular(opcode);
     }
@@ -117,7 +158,7 @@ abstract class OperandStack extends MethodVisitor {
       case Opcodes.DUP2 -> compute(2, 4);
       case Opcodes.DUP2_X1 -> compute(3, 5);
       case Opcodes.DUP2_X2 -> compute(4, 6);
-      case Opcodes.ATHROW -> resize(0);
+      case Opcodes.ATHROW -> endBranch();
       default -> compute(0, 1); // The remaining constants.
     }
   }
@@ -125,11 +166,13 @@ abstract class OperandStack extends MethodVisitor {
   @Override
   public void visitVarInsn(int opcode, int variable) {
     switch (opcode) {
-      case Opcodes.ILOAD, Opcodes.FLOAD, Opcodes.ALOAD -> push(variable, 1);
+      case Opcodes.ILOAD, Opcodes.FLOAD -> push(variable, 1);
+      case Opcodes.ALOAD -> push(copies.getOrDefault(variable, variable), 1);
       case Opcodes.LLOAD, Opcodes.DLOAD -> push(variable, 2);
       default -> {
         assigned.add(variable);
-        compute(opcode == Opcodes.LSTORE || opcode == Opcodes.DSTORE ? 2 : 1, 0);
+        int origin = pop(opcode == Opcodes.LSTORE || opcode == Opcodes.DSTORE ? 2 : 1).get(0);
+        copies.put(variable, isSelf(origin) ? origin : variable);
       }
     }
   }
@@ -163,6 +206,10 @@ abstract class OperandStack extends MethodVisitor {
   public void visitJumpInsn(int opcode, Label target) {
     boolean compares = opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE;
     compute(compares ? 2 : opcode == Opcodes.GOTO ? 0 : 1, 0);
+    jump(target);
+    if (opcode == Opcodes.GOTO) {
+      endBranch();
+    }
   }
 
   @Override
@@ -172,12 +219,21 @@ abstract class OperandStack extends MethodVisitor {
 
   @Override
   public void visitTableSwitchInsn(int min, int max, Label otherwise, Label... targets) {
-    compute(1, 0);
+    visitSwitch(otherwise, targets);
   }
 
   @Override
   public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] targets) {
+    visitSwitch(otherwise, targets);
+  }
+
+  private void visitSwitch(Label otherwise, Label[] targets) {
     compute(1, 0);
+    jump(otherwise);
+    for (Label target : targets) {
+      jump(target);
+    }
+    endBranch();
   }
 
   @Override
@@ -210,6 +266,9 @@ abstract class OperandStack extends MethodVisitor {
   private static int argumentSlots(String descriptor) {
     return (Type.getArgumentsAndReturnSizes(descriptor) >> 2) - 1;
   }
+
+  /** Returns whether an origin is the object whose calls are of interest. */
+  abstract boolean isSelf(int origin);
 
   /**
    * Reports a call, a lambda or a method reference.

@@ -20,7 +20,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The calls that an object makes on {@code this}: in the methods of its class and supertypes, in
- * their lambdas and in their inner classes. A copy of {@code this} in a variable is not followed.
+ * their lambdas and in their inner classes.
  */
 public final class OwnCalls {
   /** The origin of a value that is no unchanged parameter of the caller. */
@@ -155,11 +155,11 @@ public final class OwnCalls {
         return null;
       }
       if (whole != null) {
-        return new Body(whole);
+        return new Body(whole, false);
       }
       var method = new Code(owner, name + descriptor, kindOf(access, name + descriptor));
       code.add(method);
-      return new Body(method);
+      return new Body(method, (access & Opcodes.ACC_BRIDGE) != 0);
     }
 
     private Kind kindOf(int access, String signature) {
@@ -180,9 +180,11 @@ public final class OwnCalls {
 
     private final Code caller;
     private final boolean inner;
+    private final boolean bridge;
     private final List<Site> found = new ArrayList<>();
 
-    Body(Code caller) {
+    Body(Code caller, boolean bridge) {
+      this.bridge = bridge;
       this.caller = caller;
       this.inner = caller.signature.isEmpty();
     }
@@ -206,10 +208,16 @@ public final class OwnCalls {
     }
 
     @Override
+    boolean isSelf(int origin) {
+      return origin == (inner ? OUTER : THIS);
+    }
+
+    @Override
     void called(String owner, String signature, boolean exact, List<Integer> operands) {
-      if (types.contains(owner)
-          && !operands.isEmpty()
-          && operands.get(0) == (inner ? OUTER : THIS)) {
+      if (bridge && exact && signature.equals(caller.signature)) {
+        // This bridge only makes the method of a package-private superclass public.
+        code.remove(caller);
+      } else if (types.contains(owner) && !operands.isEmpty() && isSelf(operands.get(0))) {
         found.add(new Site(caller, owner, signature, exact, inner ? List.of() : operands));
       }
     }

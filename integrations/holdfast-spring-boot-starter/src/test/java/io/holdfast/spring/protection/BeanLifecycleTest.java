@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +40,7 @@ import org.mockito.Mockito;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -175,17 +177,34 @@ class BeanLifecycleTest {
   static class Seeding {
     @Bean
     InitializingBean seeder(Accounts accounts) {
-      return () -> {
-        accounts.seed();
-        accounts.seed();
-      };
+      return accounts::seed;
+    }
+  }
+
+  @Test
+  void shouldRefuseALeaderOnlyCallOnTheStartingThread() {
+    String message =
+        Applications.refusal(() -> Applications.start(Seeding.class, Applications.MEMORY));
+
+    assertTrue(message.contains("No instance would run this call"), message);
+  }
+
+  @Import(Accounts.class)
+  static class Polling {
+    @Bean
+    SmartInitializingSingleton poller(Accounts accounts) {
+      Executor threads = task -> new Thread(task).start();
+      return () ->
+          CompletableFuture.runAsync(accounts::seed, threads)
+              .thenRunAsync(accounts::seed, threads)
+              .join();
     }
   }
 
   @Test
   void shouldWarnOnceOfALeaderOnlyCallBeforeTheElection() {
     try (var log = new CapturedLog();
-        var context = Applications.start(Seeding.class, Applications.MEMORY)) {
+        var context = Applications.start(Polling.class, Applications.MEMORY)) {
       assertEquals(1, log.count("seed() is skipped", "LeadershipEvent.Granted"));
     }
   }

@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.support.ExitCode;
@@ -94,6 +95,7 @@ class ElectCommandTest {
   void shouldReportACommandThatCannotBeRun() {
     assertEquals(ExitCode.USAGE, elect("work", "--", directory + "/nothing"));
     assertTrue(err.toString(StandardCharsets.UTF_8).contains("cannot run"), err::toString);
+    assertFalse(err.toString(StandardCharsets.UTF_8).contains("Cannot run program"), err::toString);
   }
 
   @Test

@@ -61,7 +61,8 @@ public final class ChildProcess {
 
   /** Extracts the operating system's error text from the JDK's message. */
   private static String reason(IOException failure) {
-    return String.valueOf(failure.getMessage()).replaceFirst("^.*error=\\d+, ", "");
+    return String.valueOf(failure.getMessage())
+        .replaceFirst("(?s)^.*error: \\d+ \\((.*)\\)\\s*$", "$1");
   }
 
   /** Waits for the command and returns its exit status, which is 128+n after signal n. */

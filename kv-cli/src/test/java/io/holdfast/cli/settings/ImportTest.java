@@ -58,6 +58,7 @@ class ImportTest {
         "m: {'[a.b]': [{n: a, admin: true}, {n: b}]} | m: {'[a.b]': [{n: b}]} | m.[a.b].0.n=b",
         "m: {'[a.b]': ['a,b', c]} | m: {'[a.b]': [c]} | m.[a.b].0=c",
         "u: [{name: a}] | u: [] | u=",
+        "u: ['a,b', c] | u: [] | u=",
         "q: {0: a, 1: b} | q: {0: c} | q.0=c q.1=b"
       })
   void shouldReplaceListsButNotMaps(String first, String second, String expected)
@@ -77,6 +78,7 @@ class ImportTest {
         "u: [{name: a, admin: true}] | u.0.name=b | u.0.admin",
         "u: [a, 'b,c'] | u.0=b,c | u.1",
         "m: {'[a.b]': [{n: a, admin: true}]} | m.[a.b].0.n=b | m.[a.b].0.admin",
+        "errors: {404: a, 500: b} | errors= | errors.404",
         "max-size: 1 | maxSize=2 | max-size"
       })
   void shouldRefuseAFileThatStoredKeysWouldMixWith(String first, String second, String named)

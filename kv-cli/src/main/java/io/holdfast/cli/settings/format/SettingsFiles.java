@@ -51,12 +51,10 @@ public final class SettingsFiles {
     return settings;
   }
 
-  /**
-   * Returns the names that {@link #read} found to be lists. An empty value may be an empty list.
-   */
+  /** Returns the names that {@link #read} found to be lists with elements. */
   public List<String> lists() {
     return assignments.stream()
-        .filter(each -> each.name().indexOf("[0]") > 0 || each.value().isEmpty())
+        .filter(each -> each.name().indexOf("[0]") > 0)
         .map(each -> each.name().replaceFirst("(?<=.)\\.?\\[0].*", ""))
         .distinct()
         .toList();

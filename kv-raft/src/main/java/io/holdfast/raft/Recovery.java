@@ -96,7 +96,7 @@ public final class Recovery {
     RecoveryReport report = plan(source);
     try (var target = DirectoryRebuild.ofEmpty(directory, disk)) {
       target.begin();
-      build(backup, source, report, RestoredCluster.newRestoredId(), target);
+      build(backup, source, report, RestoredCluster.newRestoredId(report.tokenFloor()), target);
     }
     return report;
   }
@@ -125,7 +125,7 @@ public final class Recovery {
       confirm.accept(plan(source));
       // Read the clock again: the operator may have stopped the old nodes only now.
       RecoveryReport report = plan(source);
-      build(backup, source, report, RestoredCluster.newRecoveredId(), target);
+      build(backup, source, report, RestoredCluster.newRecoveredId(report.tokenFloor()), target);
       return Optional.of(report);
     }
   }

@@ -17,6 +17,7 @@ import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.DiskFullException;
@@ -109,6 +110,16 @@ class RecoveryTest {
       RECOVERY.restore(backup(), folder.resolve(name));
       last = assertContinues(folder.resolve(name), last, "one", "two");
     }
+  }
+
+  @Test
+  void shouldEndTheDirectoryIdWithTheIncarnationOfTheTokenFloor() throws Exception {
+    populate();
+
+    long floor = RECOVERY.restore(backup(), target()).tokenFloor().incarnation();
+
+    String id = DataDirectory.identityAt(target(), Disk.real()).orElseThrow().clusterId();
+    assertTrue(id.matches("restored-[0-9a-f-]{36}-" + floor), id);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.kv.FencingToken;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
@@ -22,12 +23,17 @@ public final class RestoredCluster {
 
   private RestoredCluster() {}
 
-  public static String newRestoredId() {
-    return RESTORED + UUID.randomUUID();
+  public static String newRestoredId(FencingToken floor) {
+    return newId(RESTORED, floor);
   }
 
-  public static String newRecoveredId() {
-    return RECOVERED + UUID.randomUUID();
+  public static String newRecoveredId(FencingToken floor) {
+    return newId(RECOVERED, floor);
+  }
+
+  /** The last part tells a client which of two restores grants the greater tokens. */
+  private static String newId(String origin, FencingToken floor) {
+    return origin + UUID.randomUUID() + "-" + floor.incarnation();
   }
 
   /**

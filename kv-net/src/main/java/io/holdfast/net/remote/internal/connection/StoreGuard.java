@@ -22,7 +22,7 @@ final class StoreGuard {
 
   private final Runnable onRollback;
 
-  /** An earlier restore looks like any other, but its tokens are lower. */
+  /** An earlier restore by release 0.12.0 looks like any other, but its tokens are lower. */
   private final Deque<StoreId> replaced = new ArrayDeque<>();
 
   private StoreId store = StoreId.UNKNOWN;
@@ -61,7 +61,9 @@ final class StoreGuard {
               .formatted(store.describe()));
     }
     if (!found.isDurable() || store.differsFrom(found)) {
-      return found.isRestored() && replaced.stream().allMatch(found::differsFrom)
+      return found.isRestored()
+              && !found.isEarlierRestoreThan(store)
+              && replaced.stream().allMatch(found::differsFrom)
           ? null
           : wrongStore(
               ("it serves %s, which is neither the store used so far (%s) nor a new restore, and"

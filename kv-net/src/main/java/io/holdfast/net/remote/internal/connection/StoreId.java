@@ -1,6 +1,8 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.net.extension.InfoReply;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Identifies the store behind a server. Immutable.
@@ -11,6 +13,10 @@ import io.holdfast.net.extension.InfoReply;
 record StoreId(String cluster, String directory) {
   static final StoreId UNKNOWN = new StoreId("", "");
   static final StoreId NATS = new StoreId("nats", "");
+
+  /** Ends with the incarnation of the token floor, except after a restore by release 0.12.0. */
+  private static final Pattern RESTORE =
+      Pattern.compile("(?:restored|recovered)-[0-9a-f-]{36}-(\\d{1,18})");
 
   boolean isKnown() {
     return !cluster.isEmpty();
@@ -24,6 +30,17 @@ record StoreId(String cluster, String directory) {
   /** Returns whether {@code restore} or {@code recover} has made it, so that its tokens are new. */
   boolean isRestored() {
     return directory.startsWith("restored-") || directory.startsWith("recovered-");
+  }
+
+  /**
+   * Returns whether both are restores or recoveries, and this one is known to grant lower tokens.
+   */
+  boolean isEarlierRestoreThan(StoreId other) {
+    Matcher own = RESTORE.matcher(directory);
+    Matcher others = RESTORE.matcher(other.directory);
+    return own.matches()
+        && others.matches()
+        && Long.parseLong(own.group(1)) < Long.parseLong(others.group(1));
   }
 
   /** Returns whether these are two durable stores. */

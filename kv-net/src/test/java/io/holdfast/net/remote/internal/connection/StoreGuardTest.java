@@ -60,6 +60,16 @@ class StoreGuardTest {
   }
 
   @Test
+  void shouldNotFollowARestoreWithLowerTokens() {
+    String random = "-3f7677c5-0ad7-4b78-9d18-000000000001";
+    guard.adopt(new StoreId("a", "recovered" + random + "-200"));
+
+    assertFalse(accepts(new StoreId("b", "restored" + random + "-99")));
+    assertTrue(accepts(new StoreId("b", "restored" + random + "-1000")));
+    assertTrue(accepts(new StoreId("b", "restored" + random)), "made by release 0.12.0");
+  }
+
+  @Test
   void shouldRefuseALaggingNodeOnlyUntilItHasCaughtUp() {
     guard.adopt(OWN);
 

@@ -11,12 +11,15 @@ import io.holdfast.election.internal.partition.Trouble.Cause;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.internal.VirtualTime;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -112,6 +115,61 @@ class RebalanceTest {
     return report().partitions().stream()
         .filter(row -> row.trouble() != null)
         .collect(Collectors.toMap(PartitionReport.Row::name, row -> row.trouble().cause()));
+  }
+
+  /** The clock of a user's test runs at first, and then stands still while timers are due. */
+  @Test
+  void shouldAdmitAWorkerThatJoinedWhileTheClockWasRunning() {
+    var process = world.client("process");
+    var clock = new RunningClock(process.scheduler());
+    var worker =
+        new VirtualWorker(
+            process, LocksOptions.on(clock), "a", Duration.ZERO, TENANTS, (partition, term) -> {});
+    pass(SECOND);
+    clock.running = false;
+
+    var steps = new AtomicInteger();
+    world.time().runUntil(() -> steps.incrementAndGet() > 100_000, TTL);
+
+    assertEquals(TENANTS, worker.working.keySet());
+  }
+
+  /** Lets time pass between any two readings while it is running. */
+  private final class RunningClock implements Scheduler, Clock {
+    private final Scheduler target;
+    boolean running = true;
+
+    RunningClock(Scheduler target) {
+      this.target = target;
+    }
+
+    @Override
+    public long nanos() {
+      if (running) {
+        world.time().skip(Duration.ofNanos(1000));
+      }
+      return target.clock().nanos();
+    }
+
+    @Override
+    public Instant wallTime() {
+      return target.clock().wallTime();
+    }
+
+    @Override
+    public Clock clock() {
+      return this;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      target.execute(task);
+    }
+
+    @Override
+    public Cancellation schedule(Duration delay, Runnable task) {
+      return target.schedule(delay, task);
+    }
   }
 
   @ParameterizedTest

@@ -187,7 +187,7 @@ class EntityTest {
   }
 
   @Test
-  void shouldRefuseAStaleChangeOnceALargeSessionIsNoLongerReadAgain() {
+  void shouldReadALargeSessionAgainForEveryLock() {
     String prefix = UUID.randomUUID().toString();
     Bank.SQL.batchUpdate(
         "INSERT INTO payment VALUES (?)",
@@ -201,10 +201,8 @@ class EntityTest {
     assertEquals(11, Bank.balance(name));
 
     depositElsewhere();
-    assertThrows(
-        OptimisticLockingFailureException.class,
-        () -> METHODS.lockedTransaction(name + "2", () -> loaded.balance++));
-    assertEquals(10, Bank.balance(name));
+    METHODS.lockedTransaction(name + "2", () -> assertEquals(10, account().balance++));
+    assertEquals(11, Bank.balance(name));
   }
 
   @Test

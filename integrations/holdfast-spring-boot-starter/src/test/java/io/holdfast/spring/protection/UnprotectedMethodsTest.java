@@ -87,6 +87,16 @@ class UnprotectedMethodsTest {
     }
   }
 
+  static class OfAReplacedId extends Stock {
+    @DistributedLock("stock:#{#id}")
+    public void move(long id, long other) {
+      if (other == 0) {
+        other = id;
+      }
+      take(1, other);
+    }
+  }
+
   static class WithASwitch extends Stock {
     public void order(int size) {
       take(
@@ -199,6 +209,7 @@ class UnprotectedMethodsTest {
     "OfAnotherId, OfAnotherId.move calls",
     "OfAChangedId, OfAChangedId.following calls",
     "OfEitherId, OfEitherId.move calls",
+    "OfAReplacedId, OfAReplacedId.move calls",
     "WithASwitch, WithASwitch.order calls",
     "WithARecordPattern, WithARecordPattern.order calls",
     "OfAHiddenSuperclass, Direct.order calls",
@@ -238,6 +249,28 @@ class UnprotectedMethodsTest {
       if (count > 1) {
         take(count - 1, id);
       }
+    }
+  }
+
+  /** The compiler moves the earlier arguments to variables if a switch has a try. */
+  static class WithSavedArguments {
+    @DistributedLock("stock:#{#id}")
+    public void take(String id, int count) {}
+
+    @DistributedLock("stock:#{#id}")
+    public void order(String id, String count) {
+      take(
+          id,
+          switch (count) {
+            case "dozen" -> 12;
+            default -> {
+              try {
+                yield Integer.parseInt(count);
+              } catch (NumberFormatException e) {
+                yield 1;
+              }
+            }
+          });
     }
   }
 
@@ -309,6 +342,7 @@ class UnprotectedMethodsTest {
       classes = {
         UnderTheSameLock.class,
         WithBridges.class,
+        WithSavedArguments.class,
         OnOtherObjects.class,
         WriterReads.class,
         OncePerTick.class

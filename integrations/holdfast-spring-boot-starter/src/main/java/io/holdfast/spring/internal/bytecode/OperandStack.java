@@ -2,10 +2,8 @@ package io.holdfast.spring.internal.bytecode;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.springframework.asm.Handle;
 import org.springframework.asm.Label;
@@ -32,11 +30,18 @@ abstract class OperandStack extends MethodVisitor {
 
   private boolean fallsThrough = true;
 
-  /** The local variables that the method assigns. */
-  final Set<Integer> assigned = new HashSet<>();
+  /** The origin of all values of each local variable. A parameter begins as its own origin. */
+  private final Map<Integer, Integer> sources = new HashMap<>();
 
-  OperandStack() {
+  OperandStack(String descriptor) {
     super(SpringAsmInfo.ASM_VERSION);
+    IntStream.rangeClosed(0, argumentSlots(descriptor)).forEach(each -> sources.put(each, each));
+  }
+
+  /** Returns the unchanged parameter that an origin is or copies. Valid at the method's end. */
+  final int parameterOf(int origin) {
+    int source = sources.getOrDefault(origin, UNKNOWN);
+    return sources.getOrDefault(source, UNKNOWN) == source ? source : UNKNOWN;
   }
 
   /** Removes slots, and returns their origins, the deepest first. */
@@ -170,8 +175,8 @@ abstract class OperandStack extends MethodVisitor {
       case Opcodes.ALOAD -> push(copies.getOrDefault(variable, variable), 1);
       case Opcodes.LLOAD, Opcodes.DLOAD -> push(variable, 2);
       default -> {
-        assigned.add(variable);
         int origin = pop(opcode == Opcodes.LSTORE || opcode == Opcodes.DSTORE ? 2 : 1).get(0);
+        sources.merge(variable, origin, (one, other) -> one.equals(other) ? one : UNKNOWN);
         copies.put(variable, isSelf(origin) ? origin : variable);
       }
     }
@@ -179,7 +184,7 @@ abstract class OperandStack extends MethodVisitor {
 
   @Override
   public void visitIincInsn(int variable, int increment) {
-    assigned.add(variable);
+    sources.put(variable, UNKNOWN);
   }
 
   @Override

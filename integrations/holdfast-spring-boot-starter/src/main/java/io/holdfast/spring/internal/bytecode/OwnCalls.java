@@ -155,11 +155,11 @@ public final class OwnCalls {
         return null;
       }
       if (whole != null) {
-        return new Body(whole, false);
+        return new Body(whole, descriptor, false);
       }
       var method = new Code(owner, name + descriptor, kindOf(access, name + descriptor));
       code.add(method);
-      return new Body(method, (access & Opcodes.ACC_BRIDGE) != 0);
+      return new Body(method, descriptor, (access & Opcodes.ACC_BRIDGE) != 0);
     }
 
     private Kind kindOf(int access, String signature) {
@@ -183,7 +183,8 @@ public final class OwnCalls {
     private final boolean bridge;
     private final List<Site> found = new ArrayList<>();
 
-    Body(Code caller, boolean bridge) {
+    Body(Code caller, String descriptor, boolean bridge) {
+      super(descriptor);
       this.bridge = bridge;
       this.caller = caller;
       this.inner = caller.signature.isEmpty();
@@ -225,7 +226,7 @@ public final class OwnCalls {
     @Override
     public void visitEnd() {
       for (Site site : found) {
-        var origins = site.origins.stream().map(each -> assigned.contains(each) ? UNKNOWN : each);
+        var origins = site.origins.stream().map(this::parameterOf);
         sites.add(new Site(caller, site.owner, site.signature, site.exact, origins.toList()));
       }
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -41,16 +42,21 @@ import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
@@ -187,6 +193,53 @@ class BeanLifecycleTest {
         Applications.refusal(() -> Applications.start(Seeding.class, Applications.MEMORY));
 
     assertTrue(message.contains("No instance would run this call"), message);
+  }
+
+  /** Spring Boot starts a separate management port in the same way. */
+  static class WithAChildContext implements SmartLifecycle {
+    @Autowired ApplicationContext parent;
+
+    @Override
+    public void start() {
+      try (var child = new GenericApplicationContext(parent)) {
+        child.refresh();
+      }
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isRunning() {
+      return false;
+    }
+
+    @Override
+    public int getPhase() {
+      return 0;
+    }
+  }
+
+  @Import(WithAChildContext.class)
+  static class SeedingWhenRefreshed {
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @LeaderOnly
+    @EventListener(ContextRefreshedEvent.class)
+    public void seed() {
+      runs.incrementAndGet();
+    }
+
+    public int runs() {
+      return runs.get();
+    }
+  }
+
+  @Test
+  void shouldRunALeaderOnlyListenerThatAChildContextHasCalledTooEarly() {
+    try (var context = Applications.start(SeedingWhenRefreshed.class, Applications.MEMORY)) {
+      assertEquals(1, context.getBean(SeedingWhenRefreshed.class).runs());
+    }
   }
 
   @Import(Accounts.class)

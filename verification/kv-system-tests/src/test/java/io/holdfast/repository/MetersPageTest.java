@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetersPageTest {
   private static final Pattern ROW =
       Pattern.compile(
-          "^\\| `(holdfast\\.[a-z.]+)` \\| ([a-z ]+)(?:, ([a-z]+))? \\|([^|]*)\\|[^|]+\\|[^|]*\\|$",
+          "^\\| `(holdfast\\.[a-z.]+)` \\| ([a-z ]+)(?:, ([a-z]+))? \\|([^|]*)\\|[^|]+\\|$",
           Pattern.MULTILINE);
   private static final Pattern TAG = Pattern.compile("`([a-z]+)`");
 

@@ -31,7 +31,7 @@ public final class PropertiesText {
   public static SortedMap<String, String> read(String source, String text) {
     var read = new Properties();
     try {
-      read.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
+      read.load(new StringReader(text));
     } catch (IllegalArgumentException | IOException e) {
       throw new InvalidArgumentException(source + ": " + e.getMessage(), e);
     }
@@ -53,7 +53,7 @@ public final class PropertiesText {
   }
 
   /**
-   * Formats properties for a reader that expects Latin-1, by escaping all characters outside ASCII.
+   * Formats properties for any reader, by escaping NUL and all characters outside ASCII.
    *
    * @param settings the keys and values
    * @return one newline-terminated line per key
@@ -62,7 +62,7 @@ public final class PropertiesText {
     var text = new StringBuilder();
     write(settings)
         .chars()
-        .forEach(c -> text.append(c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
+        .forEach(c -> text.append(c > 0 && c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
     return text.toString();
   }
 

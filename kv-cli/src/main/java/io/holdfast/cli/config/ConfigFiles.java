@@ -1,13 +1,10 @@
 package io.holdfast.cli.config;
 
-import io.holdfast.cli.support.SecretText;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.SecretFiles;
-import java.io.ByteArrayInputStream;
+import io.holdfast.kv.internal.TextDecoder;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -22,14 +19,7 @@ final class ConfigFiles {
 
   /** Reads a text file, and ends each line with a line feed. */
   static String read(Path file) throws IOException {
-    try (var in = SecretText.reader(new ByteArrayInputStream(SecretFiles.bytes(file)))) {
-      var text = new StringWriter();
-      in.transferTo(text);
-      return text.toString().replaceAll("\r\n?", "\n");
-    } catch (CharacterCodingException e) {
-      throw new InvalidArgumentException(
-          file + " is not valid UTF-8: convert it, or check the path", e);
-    }
+    return TextDecoder.withLineFeeds(SecretFiles.text(file));
   }
 
   /** Resolves {@code name} against the directory that contains {@code file}. */

@@ -4,6 +4,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.SecretText;
 import io.holdfast.cli.support.Terminal;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.TextDecoder;
 import io.holdfast.net.access.Secret;
 import java.io.Console;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class HashCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console terminal = Terminal.console();
     String password =
-        terminal == null ? SecretText.firstLine(System.in, "the input") : typed(terminal);
+        terminal == null ? TextDecoder.firstLine("standard input", System.in) : typed(terminal);
     SecretText.doubt(password)
         .ifPresent(doubt -> spec.commandLine().getErr().println("warning: the secret " + doubt));
     spec.commandLine().getOut().println(Secret.hashOf(password));

@@ -2,6 +2,7 @@ package io.holdfast.cli.support;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.TextDecoder;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.tls.ClientTls;
 import java.io.IOException;
@@ -237,7 +238,7 @@ final class LoginOptions {
 
   private static String firstLine(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      String line = SecretText.firstLine(in, file);
+      String line = TextDecoder.firstLine(file.toString(), in);
       if (line.isEmpty()) {
         throw new InvalidArgumentException(
             file + " has an empty first line; expected a password or token");

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.CommandOutput;
 import io.holdfast.cli.cluster.init.GeneratedCluster;
+import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.node.HoldfastNode;
@@ -37,8 +38,8 @@ class SecretFilesTest {
 
   private static List<byte[]> encodings(String text) {
     var all = new ArrayList<byte[]>();
+    all.add(text.getBytes(UTF_8));
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      all.add(text.getBytes(charset));
       all.add(("\uFEFF" + text.replace("\n", "\r\n")).getBytes(charset));
     }
     return all;
@@ -62,6 +63,7 @@ class SecretFilesTest {
         login(0, node, content);
       }
       assertTrue(login(2, node, TOKEN.getBytes(ISO_8859_1)).contains("save it as UTF-8"));
+      assertTrue(login(2, node, "token".getBytes(UTF_16LE)).contains("NUL character"));
     }
   }
 
@@ -97,6 +99,30 @@ class SecretFilesTest {
         assertEquals("the configuration is valid\n", cluster.run(0, CHECK));
       }
     }
+  }
+
+  @Test
+  void shouldRefuseKeysCertificatesAndUsersInOtherEncodings() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
+    for (String file : List.of("n1/node.key", "n1/node.pem", "n1/ca.pem", "n1/users.conf")) {
+      String text = cluster.read(file);
+      for (byte[] content : List.of(text.getBytes(UTF_16LE), ("# é\n" + text).getBytes(ISO_8859_1))) {
+        Files.write(directory.resolve(file), content);
+        String printed = cluster.run(2, CHECK);
+        assertTrue(printed.contains(file + ":1: the text "), printed);
+        assertTrue(printed.contains("save it as UTF-8"), printed);
+      }
+      cluster.write(file, text);
+    }
+  }
+
+  @Test
+  void shouldReadABinaryCertificate() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
+    Path file = directory.resolve("n1/ca.pem");
+    Files.write(file, CertificateExpiry.certificates(file).getFirst().getEncoded());
+
+    assertEquals("the configuration is valid\n", cluster.run(0, CHECK));
   }
 
   @Test

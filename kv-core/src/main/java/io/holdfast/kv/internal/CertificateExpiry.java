@@ -65,22 +65,27 @@ public record CertificateExpiry(Path file, boolean authority, Instant start, Ins
     try {
       var factory = CertificateFactory.getInstance("X.509");
       var found = new ArrayList<X509Certificate>();
-      var blocks = BLOCK.matcher(SecretFiles.ascii(file));
-      while (blocks.find()) {
-        var in = new ByteArrayInputStream(Base64.getMimeDecoder().decode(blocks.group(1)));
-        found.add((X509Certificate) factory.generateCertificate(in));
-      }
       byte[] content = SecretFiles.bytes(file);
-      if (found.isEmpty() && content.length > 0 && content[0] == Der.SEQUENCE) {
+      // A long DER sequence begins with two bytes that no text begins with.
+      if (content.length > 1 && content[0] == Der.SEQUENCE && (content[1] & 0xC0) == 0x80) {
         factory
             .generateCertificates(new ByteArrayInputStream(content))
             .forEach(each -> found.add((X509Certificate) each));
+      } else {
+        var blocks = BLOCK.matcher(TextDecoder.decode(file.toString(), content));
+        while (blocks.find()) {
+          var in = new ByteArrayInputStream(Base64.getMimeDecoder().decode(blocks.group(1)));
+          found.add((X509Certificate) factory.generateCertificate(in));
+        }
       }
       if (found.isEmpty()) {
         throw new CertificateException("no CERTIFICATE block in " + file);
       }
       return found;
-    } catch (CertificateException | IOException | IllegalArgumentException e) {
+    } catch (CertificateException
+        | IOException
+        | IllegalArgumentException
+        | InvalidArgumentException e) {
       throw PemFiles.unusable(e, file);
     }
   }

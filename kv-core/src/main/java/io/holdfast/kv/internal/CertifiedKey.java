@@ -1,5 +1,6 @@
 package io.holdfast.kv.internal;
 
+import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -51,9 +52,18 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
     return signature.verify(signed);
   }
 
+  /** Fails like other unusable keys, so that the owner of a binary key is told to use PEM. */
+  private static String text(Path file) throws InvalidKeyException, IOException {
+    try {
+      return SecretFiles.text(file);
+    } catch (InvalidArgumentException e) {
+      throw new InvalidKeyException(e);
+    }
+  }
+
   private static PrivateKey privateKey(Path file, PublicKey certified)
       throws GeneralSecurityException, IOException {
-    var block = KEY.matcher(SecretFiles.ascii(file));
+    var block = KEY.matcher(text(file));
     if (!block.find()) {
       throw new InvalidKeyException("no unencrypted PRIVATE KEY block in " + file);
     }

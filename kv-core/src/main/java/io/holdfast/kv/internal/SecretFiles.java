@@ -3,7 +3,6 @@ package io.holdfast.kv.internal;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -33,9 +32,9 @@ public final class SecretFiles {
     }
   }
 
-  /** Returns the ASCII characters of a file in UTF-8, UTF-16 or a single-byte encoding. */
-  public static String ascii(Path file) throws IOException {
-    return new String(bytes(file), StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7F]", "");
+  /** Returns the {@link #bytes} of a file as {@linkplain TextDecoder#decode text}. */
+  public static String text(Path file) throws IOException {
+    return TextDecoder.decode(file.toString(), bytes(file));
   }
 
   private static byte[] read(Path file) throws IOException {

@@ -5,6 +5,7 @@ import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.SecretFiles;
+import io.holdfast.kv.internal.TextDecoder;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
@@ -122,7 +123,7 @@ final class ClusterDirectory implements AutoCloseable {
   }
 
   String read(String file) throws IOException {
-    return Files.readString(path(file));
+    return TextDecoder.decode(path(file).toString(), Files.readAllBytes(path(file)));
   }
 
   UsersFile users(String file) throws IOException {
@@ -186,7 +187,7 @@ final class ClusterDirectory implements AutoCloseable {
     var reasons = new LinkedHashSet<String>();
     for (X509Certificate each : certificates("ca.pem")) {
       try {
-        return CertificateAuthority.load(each, SecretFiles.ascii(path(key)), Instant.now());
+        return CertificateAuthority.load(each, SecretFiles.text(path(key)), Instant.now());
       } catch (NoSuchFileException e) {
         reasons.add("the key does not exist");
       } catch (GeneralSecurityException | IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.TextDecoder;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +24,7 @@ final class EnvFile {
     for (int at = 0; at < text.length(); ) {
       Matcher ignored = IGNORED.matcher(text).region(at, text.length());
       int end = ignored.lookingAt() ? ignored.end() : assignment(text, at, line, settings);
-      line += SettingsText.lineAt(text.substring(at, end), end - at) - 1;
+      line += TextDecoder.lineAt(text.substring(at, end), end - at) - 1;
       at = end;
     }
   }

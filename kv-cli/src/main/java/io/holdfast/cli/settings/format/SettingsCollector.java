@@ -8,6 +8,9 @@ import java.util.List;
 
 /** Collects the documents of a file in any format, and bounds their size. Not thread-safe. */
 final class SettingsCollector {
+  /** The size of the largest write that a server can accept. */
+  static final int MAX_BYTES = 16 << 20;
+
   /** Bounds the expansion of YAML aliases too. */
   private static final int MAX_NODES = 200_000;
 
@@ -35,8 +38,8 @@ final class SettingsCollector {
   void add(String name, String value, int line) {
     checkPath(name, line);
     characters += name.length() + value.length();
-    if (characters > SettingsText.MAX_BYTES) {
-      throw tooLarge(line, (SettingsText.MAX_BYTES >> 20) + " MiB of keys and values");
+    if (characters > MAX_BYTES) {
+      throw tooLarge(line, (MAX_BYTES >> 20) + " MiB of keys and values");
     }
     if (++values > MAX_VALUES) {
       throw tooLarge(line, MAX_VALUES + " values");

@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.TextDecoder;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +75,8 @@ public final class SettingsFiles {
 
   private List<List<Assignment>> documents(String file) {
     var settings = new SettingsCollector(source(file));
-    format.parse(SettingsText.decode(source(file), content(file), format), settings);
+    String text = TextDecoder.decode(source(file), content(file));
+    format.parse(TextDecoder.withLineFeeds(text), settings);
     settings.warnings().forEach(notes);
     retyped.addAll(settings.retyped());
     return settings.documents();
@@ -82,11 +84,11 @@ public final class SettingsFiles {
 
   private static byte[] content(String file) {
     try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-      byte[] bytes = in.readNBytes(SettingsText.MAX_BYTES + 1);
-      if (bytes.length > SettingsText.MAX_BYTES) {
+      byte[] bytes = in.readNBytes(SettingsCollector.MAX_BYTES + 1);
+      if (bytes.length > SettingsCollector.MAX_BYTES) {
         throw new InvalidArgumentException(
             "%s is larger than %s MiB: split it"
-                .formatted(source(file), SettingsText.MAX_BYTES >> 20));
+                .formatted(source(file), SettingsCollector.MAX_BYTES >> 20));
       }
       return bytes;
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings.format;
 
 import io.holdfast.config.internal.binding.SecretKeys;
+import io.holdfast.kv.internal.TextDecoder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -73,7 +74,7 @@ final class YamlReader {
       int pasted = text.indexOf(":\u00A0");
       if (pasted >= 0) {
         throw settings.error(
-            SettingsText.lineAt(text, pasted), "a no-break space follows ':': use a plain space");
+            TextDecoder.lineAt(text, pasted), "a no-break space follows ':': use a plain space");
       }
       throw settings.error(
           line(e.getProblemMark()),
@@ -83,7 +84,7 @@ final class YamlReader {
     } catch (ReaderException e) {
       int at = Math.max(0, text.indexOf(e.getCodePoint()));
       throw settings.error(
-          SettingsText.lineAt(text, at),
+          TextDecoder.lineAt(text, at),
           "YAML does not allow the character U+%04X: remove it".formatted(e.getCodePoint()));
     } catch (YamlEngineException e) {
       throw settings.error(1, String.valueOf(e.getMessage()));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,9 +161,20 @@ class OrdinaryFilesTest {
     reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
     reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");
     refuses("a.yml", "a: !vault abc\n", 1, "in quotes");
-    assertEquals("{b=é}", read("a.properties", "b=é\n".getBytes(ISO_8859_1)));
-    refuses("a.properties", "a=1\nb=\u0080\n", 2, "save the file as UTF-8");
-    refuses("a.yml", "a: 1\nb: é\n", 2, "save the file as UTF-8");
+  }
+
+  @Test
+  void shouldRefuseOtherEncodingsInEveryFormat() {
+    for (String file : List.of("a.properties", "a.yml", "a.json", "a.env")) {
+      refuses(file, "a=1\nb=é\n", 2, "not valid UTF-8: save it as UTF-8");
+      refuses(file, "a=1\nb=\0\n", 2, "NUL character");
+    }
+  }
+
+  @Test
+  void shouldImportAnExportedNulCharacter() {
+    String exported = PropertiesText.ascii(Map.of("a", "x\0y"));
+    assertEquals("{a=x\0y}", read("a.properties", exported.getBytes(UTF_8)));
   }
 
   @Test

@@ -53,7 +53,7 @@ record UserKey(NkeySeed seed, String jwt) {
 
   private static String text(Path file) {
     try {
-      return SecretFiles.ascii(file);
+      return SecretFiles.text(file);
     } catch (IOException e) {
       throw new InvalidArgumentException(
           "file "

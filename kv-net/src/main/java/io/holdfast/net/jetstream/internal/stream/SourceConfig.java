@@ -164,9 +164,7 @@ final class SourceConfig {
       json.put("opt_start_seq", source.startRevision());
     }
     if (source.startEpochNanos() > 0) {
-      var time = new StringBuilder();
-      Timestamps.append(source.startEpochNanos(), time);
-      json.put("opt_start_time", time.toString());
+      json.put("opt_start_time", Timestamps.format(source.startEpochNanos()));
     }
     json.put("subject_transforms", mappings(source));
     return json;

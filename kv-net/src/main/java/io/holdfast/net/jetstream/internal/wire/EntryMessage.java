@@ -96,8 +96,7 @@ public final class EntryMessage {
     text.append("Nats-Stream: ").append(stream.stream());
     text.append("\r\nNats-Subject: ").append(stream.prefix()).append(entry.key());
     text.append("\r\nNats-Sequence: ").append(entry.revision());
-    text.append("\r\nNats-Time-Stamp: ");
-    Timestamps.append(entry.createdEpochNanos(), text);
+    text.append("\r\nNats-Time-Stamp: ").append(Timestamps.format(entry.createdEpochNanos()));
     byte[] more = text.append(lines).append("\r\n\r\n").toString().getBytes(StandardCharsets.UTF_8);
     if (stored.isEmpty()) {
       return Headers.ofBlock(Bytes.wrap(more));

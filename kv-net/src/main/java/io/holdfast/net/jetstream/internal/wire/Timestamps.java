@@ -2,8 +2,9 @@ package io.holdfast.net.jetstream.internal.wire;
 
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 
 /**
  * Formats and parses JetStream timestamps: RFC 3339 in UTC, with up to nine fractional digits and
@@ -14,50 +15,16 @@ public final class Timestamps {
   public static final String ZERO = "0001-01-01T00:00:00Z";
 
   private static final long NANOS = 1_000_000_000L;
-  private static final long DAY_SECONDS = 86_400;
-
-  /** Caches the most recently formatted date. */
-  private static volatile Day latestDay = new Day(0, "1970-01-01");
 
   private Timestamps() {}
 
   public static String format(Instant instant) {
-    var text = new StringBuilder(30);
-    append(instant.getEpochSecond(), instant.getNano(), text);
-    return text.toString();
+    return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(instant.atOffset(ZoneOffset.UTC));
   }
 
-  public static void append(long epochNanos, StringBuilder text) {
-    append(Math.floorDiv(epochNanos, NANOS), (int) Math.floorMod(epochNanos, NANOS), text);
+  public static String format(long epochNanos) {
+    return format(Instant.ofEpochSecond(0, epochNanos));
   }
-
-  private static void append(long epochSecond, int nano, StringBuilder text) {
-    int second = (int) Math.floorMod(epochSecond, DAY_SECONDS);
-    text.append(date(Math.floorDiv(epochSecond, DAY_SECONDS))).append('T');
-    two(text, second / 3600).append(':');
-    two(text, second / 60 % 60).append(':');
-    two(text, second % 60);
-    if (nano != 0) {
-      String digits = Long.toString(NANOS + nano);
-      int end = digits.length();
-      while (digits.charAt(end - 1) == '0') {
-        end--;
-      }
-      text.append('.').append(digits, 1, end);
-    }
-    text.append('Z');
-  }
-
-  private static String date(long epochDay) {
-    Day known = latestDay;
-    if (known.epochDay() != epochDay) {
-      known = new Day(epochDay, LocalDate.ofEpochDay(epochDay).toString());
-      latestDay = known;
-    }
-    return known.date();
-  }
-
-  private record Day(long epochDay, String date) {}
 
   /**
    * Parses an RFC 3339 time into epoch nanoseconds, clamped to the range of {@code long}.
@@ -76,9 +43,5 @@ public final class Timestamps {
     } catch (ArithmeticException e) {
       return instant.getEpochSecond() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
-  }
-
-  private static StringBuilder two(StringBuilder text, int number) {
-    return number < 10 ? text.append('0').append(number) : text.append(number);
   }
 }

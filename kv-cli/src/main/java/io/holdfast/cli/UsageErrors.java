@@ -2,9 +2,9 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
-import io.holdfast.cli.support.Spelling;
 import java.io.PrintWriter;
 import java.util.Arrays;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -30,13 +30,12 @@ final class UsageErrors implements IParameterExceptionHandler {
       String first = unmatched.getUnmatched().get(0);
       CommandLine command = error.getCommandLine();
       if (unmatched.isUnknownOption()) {
-        String option = first.split("=", 2)[0];
+        String question = suggestion(unmatched);
         return "unknown option '"
-            + option
+            + first.split("=", 2)[0]
             + "'"
-            + Spelling.closest(option, command.getCommandSpec().optionsMap().keySet())
-                .map(Spelling::meant)
-                .orElse("; if it is an argument, put '--' before the arguments");
+            + (question.isEmpty() ? "; if" : question + " If")
+            + " it is an argument, put '--' before the arguments";
       }
       return command.getSubcommands().isEmpty()
           ? "unexpected argument '" + first + "'"
@@ -44,13 +43,18 @@ final class UsageErrors implements IParameterExceptionHandler {
               + " has no command '"
               + first
               + "'"
-              + Spelling.suggestion(command, first);
+              + suggestion(unmatched);
     }
     String message = error.getMessage();
     return message == null
         ? "invalid command line"
         : firstToLower(
             message.replace("option option", "option")); // picocli repeats the word for map options
+  }
+
+  private static String suggestion(UnmatchedArgumentException unmatched) {
+    List<String> similar = unmatched.getSuggestions();
+    return similar.isEmpty() ? "" : ": did you mean '" + String.join("' or '", similar) + "'?";
   }
 
   /** Lowercases the start of a picocli message, which follows a colon in our output. */

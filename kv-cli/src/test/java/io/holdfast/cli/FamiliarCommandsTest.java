@@ -7,8 +7,6 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.BucketConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands and words that users know from other tools. */
 @Tag("extended")
@@ -47,16 +45,6 @@ class FamiliarCommandsTest {
           config.done("history", "b").replaceAll(", .*Z", ""));
       assertTrue(config.done("rollback", "b", "2", "--dry-run").startsWith("~ a = 2 -> 1"));
       assertEquals("a=2\n", config.done("get", "b"));
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"kv, set, put", "kv, remove, del", "config, put, set", "config, log, history"})
-  void shouldSuggestTheRightSubcommandWhenASynonymIsTyped(
-      String group, String typed, String meant) {
-    try (var commands = new CommandsOnAServer(group)) {
-      assertEquals(ExitCode.USAGE, Holdfast.run(group, typed, "b"));
-      assertTrue(commands.errors().contains("did you mean '" + meant + "'?"), commands::errors);
     }
   }
 

@@ -40,19 +40,16 @@ public final class CommandSeparator {
     }
     String name = command.getCommandSpec().qualifiedName();
     String form = TerminalText.line("'%s %s -- %s'".formatted(name, words.get(0), words.get(1)));
-    String suggestion = Spelling.suggestion(command, words.get(0));
-    String problem =
-        name + " has no command '" + TerminalText.line(words.get(0)) + "'" + suggestion;
     if (Terminal.console() != null) {
       throw new ParameterException(
           command,
-          problem + (suggestion.isEmpty() ? "." : "") + " To run a program, write " + form);
+          "%s has no command '%s', only %s. To run a program, write %s"
+              .formatted(
+                  name,
+                  TerminalText.line(words.get(0)),
+                  String.join(", ", command.getSubcommands().keySet()),
+                  form));
     }
-    command
-        .getErr()
-        .println(
-            "holdfast: warning: '--' is missing, so this runs as "
-                + form
-                + (suggestion.isEmpty() ? "" : "; " + problem));
+    command.getErr().println("holdfast: warning: '--' is missing, so this runs as " + form);
   }
 }

@@ -34,7 +34,7 @@ class TerminalIT {
     try {
       url = CliProcess.url(server.inputReader(UTF_8), log);
       String mistaken = typed(2, "", "lock release echo");
-      assertTrue(mistaken.contains("did you mean 'evict'?"), mistaken);
+      assertTrue(mistaken.matches("(?s).*no command 'release', only .*evict.*"), mistaken);
       assertTrue(typed(2, "", "elect status echo").contains("'holdfast elect status -- echo'"));
       assertTrue(scripted(0, "lock pay echo ran").matches("(?s).*'--' is missing.*\nran\n"));
       assertFalse(Files.readString(log).contains("audit"), "a release is routine");

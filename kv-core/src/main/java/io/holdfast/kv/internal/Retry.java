@@ -3,6 +3,7 @@ package io.holdfast.kv.internal;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
@@ -15,19 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class Retry {
   private static final Log log = Log.of(Retry.class);
 
-  /** Keeps a long outage from flooding the log. */
-  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-
   private final String problem;
   private final Clock clock;
   private final Supplier<Backoff> freshPauses;
+  private final LogLimit warnings;
 
   /** Null after a success. */
   private @Nullable Backoff pauses;
 
   private int failures;
   private long dueNanos;
-  private long loggedNanos;
 
   /**
    * Creates a retry without failures.
@@ -38,6 +36,7 @@ public final class Retry {
     this.problem = problem;
     this.clock = clock;
     this.freshPauses = freshPauses;
+    this.warnings = LogLimit.oncePerMinute(clock::nanos);
   }
 
   /** Creates a retry whose pauses are short enough for a lease with this TTL. */
@@ -52,10 +51,9 @@ public final class Retry {
       pauses = freshPauses.get();
     }
     Duration pause = pauses.next();
-    long now = clock.nanos();
-    dueNanos = now + pause.toNanos();
-    if (++failures == 1 || now - loggedNanos >= LOG_INTERVAL_NANOS) {
-      loggedNanos = now;
+    dueNanos = clock.nanos() + pause.toNanos();
+    failures++;
+    if (warnings.tryAcquire()) {
       Throwable cause = Waiting.causeOf(error);
       String text = "{} (attempt {}); retrying in {}: {}";
       String delay = DurationText.display(pause);
@@ -72,6 +70,7 @@ public final class Retry {
   public void succeeded() {
     failures = 0;
     pauses = null;
+    warnings.reset();
   }
 
   /** Returns whether the last attempt failed. */

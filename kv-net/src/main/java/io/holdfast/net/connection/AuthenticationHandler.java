@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Login;
 import io.holdfast.net.access.Verdict;
@@ -43,7 +44,7 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
   private final Gate gate;
   private final String nonce;
   private final InetAddress from;
-  private final ViolationLog violations;
+  private final LogLimit violations;
   private final Duration limit;
   private final Queue<ClientFrame> buffered = new ArrayDeque<>();
 
@@ -56,7 +57,7 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
       Gate gate,
       String nonce,
       InetAddress from,
-      ViolationLog violations,
+      LogLimit violations,
       Duration limit) {
     this.connection = connection;
     this.gate = gate;
@@ -147,7 +148,7 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
         ctx.channel()::isActive,
         verdict -> connection.execute(() -> onResult(ctx, connect, verdict)),
         () -> {
-          violations.reportBusy(connection.id(), ctx.channel().remoteAddress(), "logins");
+          connection.logBusy(violations, "logins");
           refuseAsBusy();
         });
   }
@@ -185,7 +186,7 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
     buffered.clear();
     stopTimer();
     ctx.channel().config().setAutoRead(false);
-    violations.report(connection.id(), ctx.channel().remoteAddress(), REFUSAL);
+    connection.logViolation(violations, REFUSAL);
     if (after.isZero()) {
       connection.fail(REFUSAL);
     } else {

@@ -1,6 +1,7 @@
 package io.holdfast.net.connection;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.connection.internal.InputThrottle;
@@ -93,6 +94,30 @@ final class Connection implements Receiver, Backlogs.Reader {
 
   void options(ConnectOptions agreed) {
     options = agreed;
+  }
+
+  /** Logs a violation. {@code text} is never the client's, and is null for a malformed frame. */
+  void logViolation(LogLimit limit, @Nullable String text) {
+    if (limit.tryAcquire()) {
+      log.info(
+          "Closed connection {} from {} after a protocol violation: {} ({} similar messages suppressed)",
+          id,
+          channel.remoteAddress(),
+          text == null ? "a malformed frame" : text,
+          limit.drainSuppressed());
+    }
+  }
+
+  /** Logs that the client is turned away because too many {@code what} are waiting. */
+  void logBusy(LogLimit limit, String what) {
+    if (limit.tryAcquire()) {
+      log.warn(
+          "Closed connection {} from {} because too many {} are waiting ({} similar messages suppressed)",
+          id,
+          channel.remoteAddress(),
+          what,
+          limit.drainSuppressed());
+    }
   }
 
   boolean isEncrypted() {

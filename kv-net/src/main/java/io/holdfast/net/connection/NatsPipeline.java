@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Identity;
@@ -46,7 +47,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private final ConnectionEvents events;
   private final Gate gate;
   private final Supplier<@Nullable ServerTls> tls;
-  private final ViolationLog violations = new ViolationLog();
+  private final LogLimit violations = LogLimit.oncePerSecond(System::nanoTime);
   private final Map<EventLoop, PauseDetector> pauses = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
 
@@ -179,7 +180,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
             }
           };
       if (!gate.offerHandshake(client.from(), unlessGone)) {
-        violations.reportBusy(connection.id(), pipeline.channel().remoteAddress(), "handshakes");
+        connection.logBusy(violations, "handshakes");
         // Past the TLS handler, which would wait for the step before it closes.
         var _ = pipeline.firstContext().close();
       }

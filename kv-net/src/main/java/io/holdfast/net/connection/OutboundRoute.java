@@ -3,7 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.command.BinaryWriter;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.net.connection.internal.LogRate;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class OutboundRoute {
   private final ClusterLink link;
   private final ScheduledExecutorService loop;
   private final Consumer<OutboundRoute> onOpen;
-  private final LogRate drops = new LogRate();
+  private final LogLimit drops = LogLimit.oncePerSecond(System::nanoTime);
   private final Deque<Queued> queue = new ArrayDeque<>();
   private final Set<Runnable> waiting = new HashSet<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();

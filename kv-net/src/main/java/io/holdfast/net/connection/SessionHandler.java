@@ -1,6 +1,7 @@
 package io.holdfast.net.connection;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.connection.internal.PauseDetector;
 import io.holdfast.net.protocol.ClientFrame;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,7 +20,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private final Connection connection;
   private final ClientSession session;
   private final KeepAlive liveness;
-  private final ViolationLog violations;
+  private final LogLimit violations;
   private final Duration writeDeadline;
   private final Runnable whenClosed;
   private final PauseDetector pauses;
@@ -29,7 +30,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       Connection connection,
       ClientSession session,
       KeepAlive liveness,
-      ViolationLog violations,
+      LogLimit violations,
       Duration writeDeadline,
       PauseDetector pauses,
       Runnable whenClosed) {
@@ -61,7 +62,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       return;
     }
     if (frame instanceof ClientFrame.Violation violation) {
-      violations.report(connection.id(), ctx.channel().remoteAddress(), violation.description());
+      connection.logViolation(violations, violation.description());
     }
     session.accept(frame);
     liveness.markActive();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Login;
@@ -47,7 +48,7 @@ class AuthenticationHandlerTest {
                   gate,
                   "nonce-of-15-abc",
                   InetAddress.getLoopbackAddress(),
-                  new ViolationLog(),
+                  LogLimit.oncePerSecond(System::nanoTime),
                   Duration.ofSeconds(30)));
       assertTrue(channel.config().isAutoRead());
 

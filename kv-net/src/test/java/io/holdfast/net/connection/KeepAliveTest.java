@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.connection.internal.PauseDetector;
 import io.holdfast.net.extension.ExtensionSubject;
@@ -111,7 +112,7 @@ class KeepAliveTest {
                 connection,
                 new ClientSession(connection, router, 1, () -> {}),
                 new KeepAlive(connection, pingInterval),
-                new ViolationLog(),
+                LogLimit.oncePerSecond(System::nanoTime),
                 Duration.ofSeconds(10),
                 new PauseDetector(() -> 0),
                 () -> {}));

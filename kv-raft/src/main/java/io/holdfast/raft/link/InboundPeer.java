@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Offer;
 import io.holdfast.raft.link.internal.Introduction;
@@ -31,7 +32,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   private final Supplier<@Nullable PeerRequests> requests;
   private final Executor threads;
   private final Mailbox inOrder;
-  private final RejectionLog refusals;
+  private final LogLimit.PerKey refusals;
   private final FrameProgress progress = new FrameProgress();
   private @Nullable Endpoint from;
   private long lastRequestId;
@@ -41,7 +42,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       LinkOptions options,
       Supplier<@Nullable PeerRequests> requests,
       Executor threads,
-      RejectionLog refusals) {
+      LogLimit.PerKey refusals) {
     this.options = options;
     this.requests = requests;
     this.threads = threads;
@@ -177,7 +178,10 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   }
 
   private void refuse(ChannelHandlerContext ctx, Endpoint peer, String reason) {
-    refusals.refused(options.nameOf(peer), ctx.channel().remoteAddress(), reason);
+    String name = options.nameOf(peer);
+    if (refusals.of(name + ": " + reason).tryAcquire()) {
+      logger.warn("Rejected peer {} at {}: {}", name, ctx.channel().remoteAddress(), reason);
+    }
     ctx.writeAndFlush(new LinkFrame.Refusal(reason)).addListener(ChannelFutureListener.CLOSE);
   }
 

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -59,7 +60,11 @@ public final class NettyLink implements PeerLink {
   private final Bootstrap outbound;
   private final Map<Endpoint, OutboundPeer> peers = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final RejectionLog refusals = new RejectionLog();
+
+  /** By peer and reason. A rejected peer retries every second. */
+  private final LogLimit.PerKey refusals =
+      new LogLimit.PerKey(() -> LogLimit.oncePerMinute(System::nanoTime));
+
   private final Channel listening;
 
   private volatile @Nullable PeerRequests requests;

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Backoff;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
@@ -49,7 +50,11 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
   private final Bootstrap bootstrap;
   private final Executor callbacks;
   private final PeerLocator locator;
-  private final RepeatedStalls stalls = new RepeatedStalls();
+
+  /** Admits the one stall a minute that deserves no warning. */
+  private final LogLimit excusedStalls = LogLimit.oncePerMinute(System::nanoTime);
+
+  private final LogLimit stallWarnings = LogLimit.oncePerMinute(System::nanoTime);
 
   /** Null between connection attempts. */
   private volatile @Nullable OutboundConnection bulk;
@@ -228,7 +233,7 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
     }
     if (which == urgent) {
       urgent = null;
-      stalls.reset();
+      excusedStalls.reset();
       OutboundConnection other = bulk;
       if (!rejected && other != null && other.isTransferring()) {
         scheduleReconnect();
@@ -251,7 +256,7 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
 
   private void logStall(String reason) {
     OutboundConnection heartbeats = urgent;
-    if (heartbeats != null && heartbeats.isReady() && stalls.warnsOf(System.nanoTime())) {
+    if (heartbeats != null && heartbeats.isReady() && !excusedStalls.tryAcquire() && stallWarnings.tryAcquire()) {
       logger.warn(
           "Replication from {} to {} keeps failing while heartbeats pass: {}. A node may have been"
               + " paused, as by CPU throttling or swapping. Otherwise the network may drop large"

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.StringValue;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class InboundPeerTest {
     var options = LinkOptions.of("cluster", ONE, new InetSocketAddress(0), peer -> null);
     var channel =
         new EmbeddedChannel(
-            new InboundPeer(options, () -> echo, InboundPeerTest::refuse, new RejectionLog()));
+            new InboundPeer(options, () -> echo, InboundPeerTest::refuse, new LogLimit.PerKey(() -> LogLimit.oncePerMinute(System::nanoTime))));
     channel.writeInbound(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
     assertInstanceOf(LinkFrame.Welcome.class, channel.readOutbound());
 

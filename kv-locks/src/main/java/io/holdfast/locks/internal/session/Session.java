@@ -16,6 +16,7 @@ import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.SkippingClock;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.internal.logging.Printable;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
@@ -94,7 +95,9 @@ public final class Session implements Supervisor.Client {
   public final LockListener events;
   public final LeaseStatusReporter reports;
   public final ForeignEntries foreign = new ForeignEntries(this);
-  final LateRenewalWarning lateWarning;
+
+  /** A backlog makes thousands of leases late at once. */
+  final LogLimit lateWarnings;
 
   // The unfinished calls and their futures, which must fail if the client closes.
   public final CallRegistry calls = new CallRegistry();
@@ -155,7 +158,7 @@ public final class Session implements Supervisor.Client {
     this.outside = new CallerRunsExecutor(scheduler);
     this.renewals = new RenewalWindow(leaseClock);
     this.keepAlives = new KeepAlives(this);
-    this.lateWarning = new LateRenewalWarning(clock);
+    this.lateWarnings = LogLimit.oncePerSecond(clock::nanos);
     this.requests =
         new SessionRequests(
             supervisor, () -> LockBucket.open(store, options).thenApply(Bucket::direct));

@@ -11,6 +11,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LeaseStatus;
@@ -372,7 +373,7 @@ public final class SessionLease {
     long atRiskNanos = atRiskNanos();
     if (left <= atRiskNanos && !atRisk) {
       atRisk = true;
-      session.lateWarning.report(record.key(), Duration.ofNanos(left));
+      warnOfLateRenewals(Duration.ofNanos(left));
       session.events.late();
       List.copyOf(listeners).forEach(LeaseListener::atRisk);
     }
@@ -382,6 +383,17 @@ public final class SessionLease {
       pause = Math.min(left, atRiskNanos / 3);
     }
     deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
+  }
+
+  private void warnOfLateRenewals(Duration left) {
+    if (session.lateWarnings.tryAcquire()) {
+      long omitted = session.lateWarnings.drainSuppressed();
+      log.warn(
+          "Renewals of lease {} are late: it will be lost in {} unless one is confirmed{}",
+          record.key(),
+          DurationText.display(left),
+          omitted == 0 ? "" : " (similar warnings omitted since the previous one: " + omitted + ")");
+    }
   }
 
   /** Runs periodically, to do the work of any timer or task that an error has swallowed. */

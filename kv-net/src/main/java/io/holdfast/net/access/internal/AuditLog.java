@@ -1,9 +1,8 @@
 package io.holdfast.net.access.internal;
 
 import io.holdfast.kv.internal.logging.Log;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import io.holdfast.kv.internal.logging.LogLimit;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 
@@ -13,7 +12,6 @@ public final class AuditLog {
   private static final int MAX_LENGTH = 1500;
   private static final int LINES_PER_SECOND = 10;
   private static final int CHANGES_PER_HOUR = 100;
-  private static final int MAX_BUCKETS = 1000;
 
   // Separate limits, so that a flood of one kind cannot hide another.
   private static final Limited DENIALS = new Limited(Level.WARN, "denials");
@@ -22,7 +20,8 @@ public final class AuditLog {
   private static final Limited EXPLAINED_CHANGES = new Limited(Level.INFO, "changes");
 
   /** By bucket, and low, because a bucket with a history may hold an application's busy data. */
-  private static final Map<String, Limited> CHANGES = new ConcurrentHashMap<>();
+  private static final LogLimit.PerKey CHANGES =
+      new LogLimit.PerKey(() -> new LogLimit(CHANGES_PER_HOUR, Duration.ofHours(1), System::nanoTime));
 
   private AuditLog() {}
 
@@ -53,55 +52,27 @@ public final class AuditLog {
 
   /** Logs a change without a message. */
   static void change(String client, String bucket, Supplier<String> description) {
-    if (CHANGES.size() >= MAX_BUCKETS && !CHANGES.containsKey(bucket)) {
-      CHANGES.clear();
-    }
-    CHANGES
-        .computeIfAbsent(
-            bucket, _ -> new Limited(Level.INFO, "changes", CHANGES_PER_HOUR, TimeUnit.HOURS))
+    new Limited(Level.INFO, "changes", CHANGES.of(bucket))
         .log(() -> client + " " + description.get());
   }
 
-  /** Limits the rate of one kind of line, so that a client cannot fill the disk. */
-  private static final class Limited {
-    private final Level level;
-    private final String kind;
-    private final int maxLines;
-    private final TimeUnit per;
-    private long window;
-    private int linesInWindow;
-    private long suppressed;
-
+  /** One kind of line, whose limit keeps a client from filling the disk. */
+  private record Limited(Level level, String kind, LogLimit limit) {
     Limited(Level level, String kind) {
-      this(level, kind, LINES_PER_SECOND, TimeUnit.SECONDS);
-    }
-
-    Limited(Level level, String kind, int maxLines, TimeUnit per) {
-      this.maxLines = maxLines;
-      this.per = per;
-      this.level = level;
-      this.kind = kind;
+      this(level, kind, new LogLimit(LINES_PER_SECOND, Duration.ofSeconds(1), System::nanoTime));
     }
 
     void log(String text) {
       log(() -> text);
     }
 
-    synchronized void log(Supplier<String> text) {
-      long now = per.convert(System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (now != window) {
-        window = now;
-        linesInWindow = 0;
+    void log(Supplier<String> text) {
+      if (limit.tryAcquire()) {
+        long suppressed = limit.drainSuppressed();
+        String note =
+            suppressed == 0 ? "" : " (" + suppressed + " earlier " + kind + " were not logged)";
+        log.at(level, "{}{}", oneLine(text.get()), note);
       }
-      if (linesInWindow == maxLines) {
-        suppressed++;
-        return;
-      }
-      linesInWindow++;
-      String note =
-          suppressed == 0 ? "" : " (" + suppressed + " earlier " + kind + " were not logged)";
-      log.at(level, "{}{}", oneLine(text.get()), note);
-      suppressed = 0;
     }
   }
 

@@ -1,11 +1,11 @@
 package io.holdfast.raft.internal.node;
 
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Roster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +36,6 @@ public final class TwinCheck {
     CompletableFuture<String> inquire(ClusterNode node);
   }
 
-  private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
-
   /** Longer than an election, during which every node is unready. */
   private static final Duration INQUIRY_INTERVAL = Duration.ofSeconds(5);
 
@@ -45,7 +43,7 @@ public final class TwinCheck {
   private final Node node;
   private final Clock clock;
   private final Consumer<String> errors;
-  private final AtomicLong nextReportNanos;
+  private final LogLimit reports;
   private final AtomicReference<@Nullable ClusterNode> unconfirmed = new AtomicReference<>();
   private volatile boolean caughtUp;
 
@@ -60,7 +58,7 @@ public final class TwinCheck {
     this.node = node;
     this.clock = clock;
     this.errors = errors;
-    this.nextReportNanos = new AtomicLong(clock.nanos());
+    this.reports = LogLimit.oncePerMinute(clock::nanos);
     this.nextInquiryNanos = clock.nanos() + INQUIRY_INTERVAL.toNanos();
   }
 
@@ -148,9 +146,7 @@ public final class TwinCheck {
   }
 
   private void report(ClusterNode other) {
-    long next = nextReportNanos.get();
-    long now = clock.nanos();
-    if (now - next >= 0 && nextReportNanos.compareAndSet(next, now + REPORT_INTERVAL.toNanos())) {
+    if (reports.tryAcquire()) {
       errors.accept(
           ("Two processes run as node '%s': the member list has changed from this one's address, %s,"
                   + " to %s. Both can vote, so writes can be lost. Stop the one that you do not want and"

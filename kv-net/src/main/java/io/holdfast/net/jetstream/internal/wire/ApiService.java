@@ -4,11 +4,11 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
-import io.holdfast.net.connection.internal.LogRate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class ApiService implements RequestService {
   }
 
   private final List<Route> routes = new ArrayList<>();
-  private final LogRate warnings = new LogRate();
+  private final LogLimit warnings = LogLimit.oncePerSecond(System::nanoTime);
   private final ApiCounts counts;
   private final LocalStore store;
 

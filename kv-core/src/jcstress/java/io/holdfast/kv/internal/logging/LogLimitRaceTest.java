@@ -1,9 +1,8 @@
-package io.holdfast.net.connection;
+package io.holdfast.kv.internal.logging;
 
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.net.connection.internal.LogRate;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -11,26 +10,27 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.III_Result;
 
-/** Tests that of two concurrent violations one is logged and the other is counted once. */
+/** Of two concurrent lines with the same new key, one is logged and the other is counted once. */
 @JCStressTest
 @Outcome(
     id = "1, 0, 1",
     expect = ACCEPTABLE,
-    desc = "the suppressed violation is counted in the next log line")
+    desc = "the suppressed line is counted in the next one")
 @Outcome(
     id = "1, 1, 0",
     expect = ACCEPTABLE,
-    desc = "the suppressed violation is counted in this log line")
+    desc = "the suppressed line is counted in this one")
 @Outcome(expect = FORBIDDEN, desc = "both or neither logged, or miscounted")
 @State
-public class ViolationTurnTest {
-  private final LogRate log = new LogRate();
+public class LogLimitRaceTest {
+  private final LogLimit.PerKey limits = new LogLimit.PerKey(() -> LogLimit.oncePerSecond(() -> 0));
   private volatile int first;
   private volatile int second;
 
   /** The number of suppressed lines that a line would report, plus one, or 0 for no line. */
   private int report() {
-    return log.tryAcquire() ? 1 + log.drainSuppressed() : 0;
+    LogLimit limit = limits.of("key");
+    return limit.tryAcquire() ? 1 + (int) limit.drainSuppressed() : 0;
   }
 
   @Actor
@@ -47,6 +47,6 @@ public class ViolationTurnTest {
   public void check(III_Result result) {
     result.r1 = Integer.signum(first) + Integer.signum(second);
     result.r2 = first + second - result.r1;
-    result.r3 = log.drainSuppressed();
+    result.r3 = (int) limits.of("key").drainSuppressed();
   }
 }

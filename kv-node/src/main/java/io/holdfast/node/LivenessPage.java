@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.Page;
+import io.holdfast.net.http.internal.PageRequest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,7 @@ final class LivenessPage implements Page {
   }
 
   @Override
-  public CompletionStage<Answer> answer() {
+  public CompletionStage<Answer> answer(PageRequest request) {
     return CompletableFuture.completedStage(
         failed
             ? Answer.text(503, "failed: the store has stopped; see the log")
@@ -25,7 +26,7 @@ final class LivenessPage implements Page {
   /** Returns the pages to serve while the data is loading. */
   Map<String, Page> startupPages() {
     Page starting =
-        () -> CompletableFuture.completedStage(Answer.text(503, "not ready: the node is starting"));
+        _ -> CompletableFuture.completedStage(Answer.text(503, "not ready: the node is starting"));
     return Map.of("/healthz", this, "/readyz", starting, "/metrics", starting, "/status", starting);
   }
 }

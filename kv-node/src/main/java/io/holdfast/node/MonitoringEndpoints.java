@@ -53,9 +53,9 @@ final class MonitoringEndpoints {
 
   Map<String, Page> byPath() {
     return Map.of(
-        "/readyz", this::readiness,
-        "/metrics", () -> now(new Answer(200, METRICS, Bytes.utf8(metrics.get()))),
-        "/status", () -> now(status(null, false)));
+        "/readyz", _ -> readiness(),
+        "/metrics", _ -> now(new Answer(200, METRICS, Bytes.utf8(metrics.get()))),
+        "/status", _ -> now(status(null, false)));
   }
 
   /**

@@ -5,7 +5,6 @@ import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.http.Page;
-import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.net.tls.ServerTls;
 import io.holdfast.node.internal.BackgroundPage;
 import io.holdfast.node.internal.HttpAccess;
@@ -79,7 +78,7 @@ final class MonitoringServer {
   }
 
   /** Restricts a page that shows paths and sizes without authentication. */
-  static RequestPage localOnly(RequestPage page) {
+  static Page localOnly(Page page) {
     return request ->
         request.from().isLoopbackAddress()
             ? page.answer(request)
@@ -89,10 +88,10 @@ final class MonitoringServer {
   }
 
   /** HTTPS alone opens the port to other machines, but the metrics need no login. */
-  static RequestPage unexposed(Page metrics) {
+  static Page unexposed(Page metrics) {
     return request ->
         request.from().isLoopbackAddress()
-            ? metrics.answer()
+            ? metrics.answer(request)
             : CompletableFuture.completedStage(
                 Answer.text(
                     403, "/metrics is served to other machines only with --expose-metrics"));

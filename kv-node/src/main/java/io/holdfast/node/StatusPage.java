@@ -2,8 +2,8 @@ package io.holdfast.node;
 
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.http.Answer;
+import io.holdfast.net.http.Page;
 import io.holdfast.net.http.internal.PageRequest;
-import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.node.internal.HttpExtension;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * @param anyHost whether the network is trusted, so that monitors may use any name for this node
  */
 record StatusPage(MonitoringEndpoints pages, HttpExtension.Node node, boolean anyHost)
-    implements RequestPage {
+    implements Page {
   @Override
   public CompletionStage<Answer> answer(PageRequest request) {
     Optional<String> rejection = anyHost ? Optional.empty() : node.access().hostRejection(request);

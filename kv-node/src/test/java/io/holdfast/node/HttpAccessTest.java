@@ -76,7 +76,7 @@ class HttpAccessTest {
   void shouldServeUnexposedMetricsOnlyToLoopbackClients(String from, int status) throws Exception {
     var page =
         MonitoringServer.unexposed(
-            () -> CompletableFuture.completedStage(Answer.text(200, "up 1")));
+            any -> CompletableFuture.completedStage(Answer.text(200, "up 1")));
     assertEquals(status, Waiting.on(page.answer(request(from, "localhost"))).status());
   }
 

@@ -17,6 +17,7 @@ import io.holdfast.net.access.BucketRight;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.http.Answer;
+import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.testkit.OwnAddress;
@@ -25,6 +26,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -201,7 +203,7 @@ class MonitoringEndpointsTest {
 
   private static Answer ready(MonitoringEndpoints pages) {
     return Objects.requireNonNull(pages.byPath().get("/readyz"))
-        .answer()
+        .answer(new PageRequest(InetAddress.getLoopbackAddress(), "", "", Map.of()))
         .toCompletableFuture()
         .join();
   }

@@ -11,6 +11,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Answer;
+import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
@@ -18,8 +19,10 @@ import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.StorageView;
 import io.holdfast.testkit.Eventually;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +126,6 @@ class ReadinessTest {
   }
 
   private static Answer answer(MonitoringEndpoints pages, String path) {
-    return Eventually.within(BOUND, Objects.requireNonNull(pages.byPath().get(path)).answer());
+    return Eventually.within(BOUND, Objects.requireNonNull(pages.byPath().get(path)).answer(new PageRequest(InetAddress.getLoopbackAddress(), "", "", Map.of())));
   }
 }

@@ -97,7 +97,8 @@ final class Agent implements StreamService, AutoCloseable {
 
   /** Starts serving and returns the URL. */
   String listen(ListenAddress address) {
-    listener = listen(address, MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT);
+    var limits = new HttpListener.Limits(MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT, null);
+    listener = HttpListener.bind(address, limits, null, this);
     loop.runOn(listener.executor());
     InetSocketAddress bound = listener.address();
     String host =

@@ -11,7 +11,6 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.Page;
-import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.node.internal.HttpExtension;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -120,7 +119,7 @@ public final class ConsoleExtension implements HttpExtension {
     return pages;
   }
 
-  private static RequestPage guarded(Node node, RequestPage page) {
+  private static Page guarded(Node node, Page page) {
     return request ->
         node.access()
             .rejection(request)

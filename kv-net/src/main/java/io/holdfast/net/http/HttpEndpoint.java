@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final HttpListener listener;
   private final String scheme;
-  private volatile Map<String, Page> pages;
-  private volatile boolean starting = true;
+  private final PageService service;
 
   private HttpEndpoint(
       ListenAddress address,
@@ -34,17 +32,10 @@ public final class HttpEndpoint implements AutoCloseable {
       Map<String, Page> provisional,
       @Nullable Supplier<ServerTls> tls) {
     this.scheme = tls == null ? "http" : "https";
-    this.pages = new TreeMap<>(provisional);
+    this.service = new PageService(provisional);
     this.listener =
         HttpListener.bind(
-            address,
-            MAX_CONNECTIONS,
-            tls,
-            tooMany -> {
-              // Read in this order, provisional pages never pass for the final ones.
-              boolean early = starting;
-              return new PageHandler(pages, early, lifetime.toMillis(), tooMany);
-            });
+            address, new HttpListener.Limits(MAX_CONNECTIONS, lifetime, lifetime), tls, service);
   }
 
   /**
@@ -85,10 +76,9 @@ public final class HttpEndpoint implements AutoCloseable {
     return scheme;
   }
 
-  /** Serves {@code pages} to new connections, and logs their address. */
+  /** Serves {@code pages} from now on, and logs their address. */
   public void serve(Map<String, Page> pages) {
-    this.pages = new TreeMap<>(pages);
-    starting = false;
+    service.serve(pages);
     InetSocketAddress at = address();
     String text = at.getAddress().getHostAddress();
     log.info(

@@ -1,5 +1,6 @@
 package io.holdfast.net.http;
 
+import io.holdfast.net.http.internal.PageRequest;
 import java.util.concurrent.CompletionStage;
 
 /** Produces the response for one HTTP path. Thread-safe. */
@@ -9,5 +10,5 @@ public interface Page {
    * Returns the response. Runs on the server's only thread and must not block. The stage may
    * complete on any thread; a failure results in status 500.
    */
-  CompletionStage<Answer> answer();
+  CompletionStage<Answer> answer(PageRequest request);
 }

@@ -34,7 +34,7 @@ class HttpEndpointTest {
 
   private static HttpEndpoint start(Duration lifetime) {
     Page fails =
-        () -> {
+        _ -> {
           throw new IllegalStateException("on purpose");
         };
     return HttpEndpoint.start(
@@ -43,7 +43,9 @@ class HttpEndpointTest {
         lifetime,
         Map.of(
             "/page",
-            () -> CompletableFuture.completedFuture(Answer.text(200, "text")),
+            _ -> CompletableFuture.completedFuture(Answer.text(200, "text")),
+            "/never",
+            _ -> new CompletableFuture<>(),
             "/fails",
             fails));
   }
@@ -172,6 +174,24 @@ class HttpEndpointTest {
       client.send(bytes("GET /page HTT"));
 
       assertEquals("", client.rest(), "closed without an answer");
+    }
+  }
+
+  @Test
+  void shouldEndAConnectionThatOutlivesItsRequest() throws IOException {
+    endpoint.close();
+    endpoint = start(Duration.ofMillis(200));
+
+    assertEquals("", ask("GET /never HTTP/1.1\r\n\r\n"));
+  }
+
+  @Test
+  void shouldAnswerAClientThatClosesItsOutput() throws IOException {
+    try (var client = new Client()) {
+      client.send(bytes("GET /page HTTP/1.1\r\n\r\n"));
+      client.socket.shutdownOutput();
+
+      assertStatus(200, client.rest());
     }
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.http.Page;
+import io.holdfast.net.http.internal.PageRequest;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,9 +31,9 @@ public final class BackgroundPage implements Page, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Answer> answer() {
+  public CompletionStage<Answer> answer(PageRequest request) {
     try {
-      return CompletableFuture.supplyAsync(page::answer, worker).thenCompose(answer -> answer);
+      return CompletableFuture.supplyAsync(() -> page.answer(request), worker).thenCompose(answer -> answer);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(Answer.text(503, "too many requests: retry later"));
     }

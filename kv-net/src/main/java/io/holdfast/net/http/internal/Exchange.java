@@ -11,6 +11,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +53,11 @@ public final class Exchange {
     this.path = url.path();
     this.query = url.parameters();
     ctx.channel().closeFuture().addListener(done -> closed.complete(null));
+  }
+
+  /** Returns the client's address. */
+  public InetAddress from() {
+    return ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
   }
 
   public String method() {

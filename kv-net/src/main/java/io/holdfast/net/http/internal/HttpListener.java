@@ -6,7 +6,6 @@ import io.holdfast.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -16,6 +15,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,12 +30,14 @@ public final class HttpListener implements AutoCloseable {
   private final AcceptedChannels accepted;
   private final Channel channel;
 
-  /** Creates the handler of each connection. */
-  @FunctionalInterface
-  public interface Handlers {
-    /** Returns a new handler, which must reject the connection if there are {@code tooMany}. */
-    ChannelHandler create(boolean tooMany);
-  }
+  /**
+   * What keeps many or slow clients from exhausting the server (guarantee G35).
+   *
+   * @param connections how many may be open; further ones receive status 503
+   * @param request how long a new connection may take to send its request
+   * @param lifetime when a connection is closed in any state, or null if responses may stay open
+   */
+  public record Limits(int connections, Duration request, @Nullable Duration lifetime) {}
 
   private HttpListener(EventLoopGroup loop, AcceptedChannels accepted, Channel channel) {
     this.loop = loop;
@@ -44,20 +46,15 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /**
-   * Starts listening.
+   * Starts listening, for HTTPS if {@code tls} supplies the certificate of each connection.
    *
    * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
    */
-  public static HttpListener bind(ListenAddress address, int maxConnections, Handlers handlers) {
-    return bind(address, maxConnections, null, handlers);
-  }
-
-  /** Starts listening, for HTTPS if {@code tls} supplies the certificate of each connection. */
   public static HttpListener bind(
       ListenAddress address,
-      int maxConnections,
+      Limits limits,
       @Nullable Supplier<ServerTls> tls,
-      Handlers handlers) {
+      StreamService service) {
     var loop = eventLoop();
     var accepted = new AcceptedChannels(loop.next());
     ChannelFuture bound =
@@ -66,7 +63,7 @@ public final class HttpListener implements AutoCloseable {
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
             .handler(accepted)
-            .childHandler(new Pipeline(maxConnections, tls, handlers))
+            .childHandler(new Pipeline(limits, tls, service))
             .bind(address.socket())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -101,21 +98,29 @@ public final class HttpListener implements AutoCloseable {
 
   /** Sets up each connection and counts them. */
   private static final class Pipeline extends ChannelInitializer<Channel> {
-    private final int maxConnections;
+    private final Limits limits;
     private final @Nullable Supplier<ServerTls> tls;
-    private final Handlers handlers;
+    private final StreamService service;
     private final AtomicInteger connections = new AtomicInteger();
 
-    Pipeline(int maxConnections, @Nullable Supplier<ServerTls> tls, Handlers handlers) {
+    Pipeline(Limits limits, @Nullable Supplier<ServerTls> tls, StreamService service) {
       this.tls = tls;
-      this.maxConnections = maxConnections;
-      this.handlers = handlers;
+      this.limits = limits;
+      this.service = service;
     }
 
     @Override
     protected void initChannel(Channel channel) {
-      boolean tooMany = connections.incrementAndGet() > maxConnections;
+      boolean tooMany = connections.incrementAndGet() > limits.connections();
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+      Duration lifetime = limits.lifetime();
+      if (lifetime != null) {
+        var end =
+            channel
+                .eventLoop()
+                .schedule(() -> channel.close(), lifetime.toMillis(), TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(closed -> end.cancel(false));
+      }
       if (tls != null) {
         if (tooMany) {
           var _ = channel.close(); // A refusal would cost a handshake.
@@ -123,16 +128,15 @@ public final class HttpListener implements AutoCloseable {
         }
         channel.pipeline().addLast(tls.get().handler(channel.alloc(), ImmediateExecutor.INSTANCE));
       }
-      ChannelHandler handler = handlers.create(tooMany);
       channel
           .pipeline()
-          .addLast(new RequestHeadGuard(handler instanceof StreamHandler))
+          .addLast(new RequestHeadGuard())
           .addLast(
               new HttpServerCodec(
                   RequestHeadGuard.MAX_BYTES,
                   RequestHeadGuard.MAX_BYTES,
                   RequestHeadGuard.MAX_BYTES))
-          .addLast(handler);
+          .addLast(new StreamHandler(service, limits.request(), tooMany));
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** Checks requests and writes responses, one of each per connection. */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class HttpMessages {
+final class HttpMessages {
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'";
@@ -28,12 +28,12 @@ public final class HttpMessages {
 
   private HttpMessages() {}
 
-  public static boolean hasBody(HttpRequest request) {
+  static boolean hasBody(HttpRequest request) {
     return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
         || !request.headers().getAll(HttpHeaderNames.CONTENT_LENGTH).stream().allMatch("0"::equals);
   }
 
-  public static boolean isWellFormed(HttpRequest request) {
+  static boolean isWellFormed(HttpRequest request) {
     return request.decoderResult().isSuccess()
         && VERSIONS.contains(request.protocolVersion())
         && request.method().name().length() <= MAX_METHOD_LENGTH
@@ -41,7 +41,7 @@ public final class HttpMessages {
   }
 
   /** Sends the response. The codec omits the body for a {@code HEAD} request. */
-  public static void send(ChannelHandlerContext ctx, Answer answer, String allowedMethods) {
+  static void send(ChannelHandlerContext ctx, Answer answer, String allowedMethods) {
     var response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,

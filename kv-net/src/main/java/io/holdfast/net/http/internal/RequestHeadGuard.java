@@ -28,21 +28,10 @@ public final class RequestHeadGuard extends ByteToMessageDecoder {
       Pattern.compile("(?i)\r\ntransfer-encoding:[ \t]*chunked[ \t]*(?=\r\n)");
   private static final String LAST_CHUNK = "0\r\n\r\n";
 
-  private final boolean acceptsEmptyChunkedBody;
   private int scanned;
   private int lastFourBytes;
   private boolean inHeaders;
   private boolean done;
-
-  /**
-   * Creates the guard of one connection.
-   *
-   * @param acceptsEmptyChunkedBody whether to pass on such a request as one without a body, which
-   *     is how some libraries send a bare {@code POST}
-   */
-  public RequestHeadGuard(boolean acceptsEmptyChunkedBody) {
-    this.acceptsEmptyChunkedBody = acceptsEmptyChunkedBody;
-  }
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -71,19 +60,20 @@ public final class RequestHeadGuard extends ByteToMessageDecoder {
     }
   }
 
-  /** Adds nothing while a chunked body may still turn out to be empty. */
+  /**
+   * Passes on an empty chunked body as none, because some libraries send a bare {@code POST} so.
+   * Adds nothing while a chunked body may still turn out to be empty.
+   */
   private void passHead(ByteBuf in, List<Object> out) {
-    if (acceptsEmptyChunkedBody) {
-      int length = Math.min(in.readableBytes(), scanned + LAST_CHUNK.length());
-      String text = in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1);
-      Matcher chunked = CHUNKED.matcher(text.substring(0, scanned));
-      String body = text.substring(scanned);
-      if (chunked.find() && LAST_CHUNK.startsWith(body)) {
-        if (body.equals(LAST_CHUNK)) {
-          out.add(Unpooled.copiedBuffer(chunked.replaceFirst(""), StandardCharsets.ISO_8859_1));
-        }
-        return;
+    int length = Math.min(in.readableBytes(), scanned + LAST_CHUNK.length());
+    String text = in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1);
+    Matcher chunked = CHUNKED.matcher(text.substring(0, scanned));
+    String body = text.substring(scanned);
+    if (chunked.find() && LAST_CHUNK.startsWith(body)) {
+      if (body.equals(LAST_CHUNK)) {
+        out.add(Unpooled.copiedBuffer(chunked.replaceFirst(""), StandardCharsets.ISO_8859_1));
       }
+      return;
     }
     out.add(in.readRetainedSlice(scanned));
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the request of one connection to a {@link StreamService}, or rejects it. */
@@ -99,7 +100,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
       request.setUri(absolute.group(2)).headers().set(HttpHeaderNames.HOST, absolute.group(1));
     }
     if (!HttpMessages.isWellFormed(request)) {
-      reject(ctx, 400, "malformed request: expected 'POST /path HTTP/1.1' and valid headers");
+      reject(ctx, 400, "malformed request: expected 'METHOD /path HTTP/1.1' and valid headers");
       return;
     }
     try {
@@ -125,7 +126,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (!(cause instanceof IOException)) {
+    if (!(cause instanceof IOException || cause.getCause() instanceof SSLException)) {
       log.error("Closed an HTTP connection after an unexpected error", cause);
     }
     var _ = ctx.close();

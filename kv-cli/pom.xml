@@ -72,6 +72,10 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -116,6 +120,26 @@
 
   <build>
     <plugins>
+      <!-- Only the command issues certificates. No library gets Bouncy Castle. -->
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>house-rules</id>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <includes combine.children="append">
+                    <include>org.bouncycastle:bcpkix-jdk18on</include>
+                    <include>org.bouncycastle:bcprov-jdk18on</include>
+                    <include>org.bouncycastle:bcutil-jdk18on</include>
+                  </includes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The jars of another version would stay on the launcher's class path, and its notices in the archive. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
@@ -134,6 +158,7 @@
                   <includes>
                     <include>kv-*.jar</include>
                     <include>lib/kv-*.jar</include>
+                    <include>lib/bc*-jdk18on-*.jar</include>
                     <include>lib/bcrypt-*.jar</include>
                     <include>lib/bytes-*.jar</include>
                     <include>lib/jackson-*.jar</include>
@@ -155,6 +180,7 @@
                   </includes>
                   <excludes>
                     <exclude>**/*-${project.version}.*</exclude>
+                    <exclude>lib/bc*-jdk18on-${bouncycastle.version}.jar</exclude>
                     <exclude>lib/jackson-core-${jackson.version}.jar</exclude>
                     <exclude>lib/jackson-jr-*-${jackson-jr.version}.jar</exclude>
                     <exclude>lib/netty-*-${netty.version}*.jar</exclude>

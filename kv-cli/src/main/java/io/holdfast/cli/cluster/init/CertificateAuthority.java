@@ -1,12 +1,7 @@
 package io.holdfast.cli.cluster.init;
 
-import static io.holdfast.kv.internal.Der.oid;
-import static io.holdfast.kv.internal.Der.sequence;
-import static io.holdfast.kv.internal.Der.value;
-
-import io.holdfast.kv.internal.Der;
+import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
@@ -25,9 +20,27 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** A certificate authority that issues X.509 certificates (RFC 5280) for P-256 keys. */
 final class CertificateAuthority {
@@ -37,22 +50,6 @@ final class CertificateAuthority {
   private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
   private static final String ALGORITHM = "SHA256withECDSA";
-
-  private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
-  private static final String SUBJECT_KEY_ID = "551d0e";
-  private static final String KEY_USAGE = "551d0f";
-  private static final String SUBJECT_ALT_NAME = "551d11";
-  private static final String BASIC_CONSTRAINTS = "551d13";
-  private static final String AUTHORITY_KEY_ID = "551d23";
-  private static final String EXTENDED_KEY_USAGE = "551d25";
-  private static final String SERVER_AUTH = "2b06010505070301";
-  private static final String CLIENT_AUTH = "2b06010505070302";
-
-  private static final int VERSION_TAG = 0xA0;
-  private static final int EXTENSIONS_TAG = 0xA3;
-  private static final int KEY_ID_TAG = 0x80;
-  private static final int DNS_NAME_TAG = 0x82;
-  private static final int IP_ADDRESS_TAG = 0x87;
 
   /** A certificate and its PKCS #8 key, in PEM format. */
   record Issued(String certificate, String key) {}
@@ -94,14 +91,15 @@ final class CertificateAuthority {
         new KeyPair(
             certificate.getPublicKey(), KeyFactory.getInstance("EC").generatePrivate(encoded));
     var authority = new CertificateAuthority(certificate.getSubjectX500Principal(), keys, now);
-    byte[] keyId = value(Der.OCTET_STRING, value(Der.OCTET_STRING, id(keys.getPublic())));
-    if (!Arrays.equals(keyId, certificate.getExtensionValue("2.5.29.14"))) {
+    if (!new SubjectKeyIdentifier(id(keys.getPublic()))
+        .equals(SubjectKeyIdentifier.fromExtensions(extensions(certificate)))) {
       throw new CertificateException("another tool created the CA");
     }
     var check = Signature.getInstance(ALGORITHM);
+    check.initSign(keys.getPrivate());
+    byte[] signature = check.sign();
     check.initVerify(keys.getPublic());
-    check.update(keyId);
-    if (!check.verify(authority.signature(keyId))) {
+    if (!check.verify(signature)) {
       throw new InvalidKeyException("the key does not match the certificate");
     }
     return authority;
@@ -119,30 +117,33 @@ final class CertificateAuthority {
 
   /** Issues the authority's own certificate. Those with the same key are interchangeable. */
   Issued own() throws GeneralSecurityException {
-    byte[] signsCertificatesAndLists = {1, 0x06};
-    return new Issued(
-        sign(
-            name,
-            keys.getPublic(),
-            OWN_VALIDITY,
-            sequence(
-                critical(BASIC_CONSTRAINTS, sequence(yes())),
-                critical(KEY_USAGE, value(Der.BIT_STRING, signsCertificatesAndLists)),
-                extension(SUBJECT_KEY_ID, value(Der.OCTET_STRING, id(keys.getPublic()))))),
-        pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    try {
+      var certificate =
+          draft(name, keys.getPublic(), OWN_VALIDITY)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+              .addExtension(
+                  Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
+              .addExtension(
+                  Extension.subjectKeyIdentifier,
+                  false,
+                  new SubjectKeyIdentifier(id(keys.getPublic())));
+      return new Issued(sign(certificate), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    } catch (IOException | OperatorCreationException e) {
+      throw new CertificateException("cannot issue the certificate of " + name, e);
+    }
   }
 
   /** Issues a certificate for a node's client port and both ends of its peer connections. */
   Issued issue(String node, List<String> hosts) throws GeneralSecurityException {
-    byte[][] names =
-        hosts.stream().distinct().map(CertificateAuthority::host).toArray(byte[][]::new);
-    return issue(new X500Principal("CN=" + node), value(Der.OCTET_STRING, sequence(names)));
+    GeneralName[] names =
+        hosts.stream().distinct().map(CertificateAuthority::host).toArray(GeneralName[]::new);
+    return issue(new X500Principal("CN=" + node), new GeneralNames(names));
   }
 
-  private Issued issue(X500Principal subject, byte[] wrappedNames) throws GeneralSecurityException {
+  private Issued issue(X500Principal subject, GeneralNames names) throws GeneralSecurityException {
     KeyPair own = newKeys();
     return new Issued(
-        signNode(subject, own.getPublic(), wrappedNames),
+        signNode(subject, own.getPublic(), names),
         pem("PRIVATE KEY", own.getPrivate().getEncoded()));
   }
 
@@ -156,72 +157,58 @@ final class CertificateAuthority {
     return issue(node.getSubjectX500Principal(), names(node));
   }
 
-  private static byte[] names(X509Certificate node) throws CertificateException {
-    byte[] names = node.getExtensionValue("2.5.29.17");
+  private static GeneralNames names(X509Certificate node) throws CertificateException {
+    var names = GeneralNames.fromExtensions(extensions(node), Extension.subjectAlternativeName);
     if (names == null) {
       throw new CertificateException("the certificate has no alternative names");
     }
     return names;
   }
 
-  private String signNode(X500Principal subject, PublicKey key, byte[] wrappedNames)
+  private static @Nullable Extensions extensions(X509Certificate certificate)
+      throws CertificateException {
+    return new JcaX509CertificateHolder(certificate).getExtensions();
+  }
+
+  private String signNode(X500Principal subject, PublicKey key, GeneralNames names)
       throws GeneralSecurityException {
-    byte[] signsHandshakes = {7, (byte) 0x80};
-    return sign(
-        subject,
-        key,
-        NODE_VALIDITY,
-        sequence(
-            critical(BASIC_CONSTRAINTS, sequence()),
-            critical(KEY_USAGE, value(Der.BIT_STRING, signsHandshakes)),
-            extension(EXTENDED_KEY_USAGE, sequence(oid(SERVER_AUTH), oid(CLIENT_AUTH))),
-            sequence(oid(SUBJECT_ALT_NAME), wrappedNames),
-            extension(AUTHORITY_KEY_ID, sequence(value(KEY_ID_TAG, id(keys.getPublic()))))));
+    KeyPurposeId[] bothEnds = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+    try {
+      return sign(
+          draft(subject, key, NODE_VALIDITY)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+              .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+              .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(bothEnds))
+              .addExtension(Extension.subjectAlternativeName, false, names)
+              .addExtension(
+                  Extension.authorityKeyIdentifier,
+                  false,
+                  new AuthorityKeyIdentifier(id(keys.getPublic()))));
+    } catch (IOException | OperatorCreationException e) {
+      throw new CertificateException("cannot issue the certificate of " + subject, e);
+    }
   }
 
-  private String sign(X500Principal subject, PublicKey key, Duration validity, byte[] extensions)
-      throws GeneralSecurityException {
-    byte[] algorithm = sequence(oid(ECDSA_WITH_SHA256));
-    byte[] body =
-        sequence(
-            value(VERSION_TAG, value(Der.INTEGER, new byte[] {2})),
-            value(Der.INTEGER, new BigInteger(127, random).setBit(126).toByteArray()),
-            algorithm,
-            name.getEncoded(),
-            sequence(Der.time(start), Der.time(start.plus(validity))),
-            subject.getEncoded(),
-            key.getEncoded(),
-            value(EXTENSIONS_TAG, extensions));
-    byte[] signed = value(Der.BIT_STRING, new byte[] {0}, signature(body));
-    return pem("CERTIFICATE", sequence(body, algorithm, signed));
+  private X509v3CertificateBuilder draft(X500Principal subject, PublicKey key, Duration validity) {
+    BigInteger serial = new BigInteger(127, random).setBit(126);
+    return new JcaX509v3CertificateBuilder(
+        name, serial, Date.from(start), Date.from(start.plus(validity)), subject, key);
   }
 
-  private byte[] signature(byte[] body) throws GeneralSecurityException {
-    var signature = Signature.getInstance(ALGORITHM);
-    signature.initSign(keys.getPrivate());
-    signature.update(body);
-    return signature.sign();
+  private String sign(X509v3CertificateBuilder draft)
+      throws IOException, OperatorCreationException {
+    var signer = new JcaContentSignerBuilder(ALGORITHM).build(keys.getPrivate());
+    return pem("CERTIFICATE", draft.build(signer).getEncoded());
   }
 
-  private static byte[] host(String host) {
+  private static GeneralName host(String host) {
     byte[] address = NodeAddress.literal(host);
     return address == null
-        ? value(DNS_NAME_TAG, host.getBytes(StandardCharsets.US_ASCII))
-        : value(IP_ADDRESS_TAG, address);
+        ? new GeneralName(GeneralName.dNSName, host)
+        : new GeneralName(GeneralName.iPAddress, new DEROctetString(address));
   }
 
-  private static byte[] extension(String id, byte[] content) {
-    return sequence(oid(id), value(Der.OCTET_STRING, content));
-  }
-
-  private static byte[] critical(String id, byte[] content) {
-    return sequence(oid(id), yes(), value(Der.OCTET_STRING, content));
-  }
-
-  private static byte[] yes() {
-    return value(Der.BOOLEAN, new byte[] {(byte) 0xFF});
-  }
-
+  /** Existing authorities have this ID, by which {@link #load} tells them from other tools'. */
   private static byte[] id(PublicKey key) throws GeneralSecurityException {
     byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
     return Arrays.copyOf(digest, 20);

@@ -73,6 +73,11 @@ final class EnvFile {
         throw new InvalidArgumentException(
             "key '" + key + "' cannot be written to an env file: use another format");
       }
+      if (value.indexOf('\0') >= 0) {
+        throw new InvalidArgumentException(
+            "the value of '%s' has a NUL character, which an env file cannot hold: use another format"
+                .formatted(key));
+      }
       String escaped = value.replaceAll("[\"\\\\$`]", "\\\\$0").replace("\r", "\\r");
       text.append(key).append("=\"").append(escaped).append("\"\n");
     });

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.TextDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -63,8 +65,14 @@ class SettingsFormatTest {
         settings.put(key(random), VALUES[random.nextInt(VALUES.length)]);
       }
 
+      if (form == SettingsFormat.ENV && settings.toString().contains("\0")) {
+        assertThrows(InvalidArgumentException.class, () -> form.write(settings));
+        continue;
+      }
+
       String written = form.write(settings);
 
+      assertEquals(written, TextDecoder.decode("it", written.getBytes(StandardCharsets.UTF_8)));
       assertEquals(settings, read(form, written), () -> written);
     }
   }

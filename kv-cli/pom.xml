@@ -255,6 +255,17 @@
                     </fileMapper>
                   </fileMappers>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.bouncycastle</groupId>
+                  <artifactId>bcpkix-jdk18on</artifactId>
+                  <version>${bouncycastle.version}</version>
+                  <includes>META-INF/LICENSE.md</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.MergeFileMapper">
+                      <targetName>bouncycastle.txt</targetName>
+                    </fileMapper>
+                  </fileMappers>
+                </artifactItem>
                 <!-- This jar has its licence only as the header of its .proto files. -->
                 <artifactItem>
                   <groupId>com.google.protobuf</groupId>

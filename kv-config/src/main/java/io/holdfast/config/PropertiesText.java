@@ -62,7 +62,8 @@ public final class PropertiesText {
     var text = new StringBuilder();
     write(settings)
         .chars()
-        .forEach(c -> text.append(c > 0 && c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
+        .forEach(
+            c -> text.append(c > 0 && c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
     return text.toString();
   }
 

@@ -126,6 +126,9 @@ class ReadinessTest {
   }
 
   private static Answer answer(MonitoringEndpoints pages, String path) {
-    return Eventually.within(BOUND, Objects.requireNonNull(pages.byPath().get(path)).answer(new PageRequest(InetAddress.getLoopbackAddress(), "", "", Map.of())));
+    return Eventually.within(
+        BOUND,
+        Objects.requireNonNull(pages.byPath().get(path))
+            .answer(new PageRequest(InetAddress.getLoopbackAddress(), "", "", Map.of())));
   }
 }

@@ -97,7 +97,8 @@ final class Agent implements StreamService, AutoCloseable {
 
   /** Starts serving and returns the URL. */
   String listen(ListenAddress address) {
-    var limits = new HttpListener.Limits(MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT, null);
+    var limits =
+        new HttpListener.Limits(MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT, null);
     listener = HttpListener.bind(address, limits, null, this);
     loop.runOn(listener.executor());
     InetSocketAddress bound = listener.address();

@@ -106,7 +106,8 @@ class SecretFilesTest {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     for (String file : List.of("n1/node.key", "n1/node.pem", "n1/ca.pem", "n1/users.conf")) {
       String text = cluster.read(file);
-      for (byte[] content : List.of(text.getBytes(UTF_16LE), ("# é\n" + text).getBytes(ISO_8859_1))) {
+      for (byte[] content :
+          List.of(text.getBytes(UTF_16LE), ("# é\n" + text).getBytes(ISO_8859_1))) {
         Files.write(directory.resolve(file), content);
         String printed = cluster.run(2, CHECK);
         assertTrue(printed.contains(file + ":1: the text "), printed);

@@ -33,7 +33,8 @@ public final class BackgroundPage implements Page, AutoCloseable {
   @Override
   public CompletionStage<Answer> answer(PageRequest request) {
     try {
-      return CompletableFuture.supplyAsync(() -> page.answer(request), worker).thenCompose(answer -> answer);
+      return CompletableFuture.supplyAsync(() -> page.answer(request), worker)
+          .thenCompose(answer -> answer);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(Answer.text(503, "too many requests: retry later"));
     }

@@ -256,7 +256,10 @@ final class OutboundPeer implements OutboundConnection.Owner, PeerLocator.Dialle
 
   private void logStall(String reason) {
     OutboundConnection heartbeats = urgent;
-    if (heartbeats != null && heartbeats.isReady() && !excusedStalls.tryAcquire() && stallWarnings.tryAcquire()) {
+    if (heartbeats != null
+        && heartbeats.isReady()
+        && !excusedStalls.tryAcquire()
+        && stallWarnings.tryAcquire()) {
       logger.warn(
           "Replication from {} to {} keeps failing while heartbeats pass: {}. A node may have been"
               + " paused, as by CPU throttling or swapping. Otherwise the network may drop large"

@@ -24,7 +24,11 @@ class InboundPeerTest {
     var options = LinkOptions.of("cluster", ONE, new InetSocketAddress(0), peer -> null);
     var channel =
         new EmbeddedChannel(
-            new InboundPeer(options, () -> echo, InboundPeerTest::refuse, new LogLimit.PerKey(() -> LogLimit.oncePerMinute(System::nanoTime))));
+            new InboundPeer(
+                options,
+                () -> echo,
+                InboundPeerTest::refuse,
+                new LogLimit.PerKey(() -> LogLimit.oncePerMinute(System::nanoTime))));
     channel.writeInbound(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
     assertInstanceOf(LinkFrame.Welcome.class, channel.readOutbound());
 

@@ -94,7 +94,8 @@ class CertificateAuthorityTest {
     String otherKey = new CertificateAuthority(now).own().key();
 
     assertThrows(InvalidKeyException.class, () -> CertificateAuthority.load(oldCa, otherKey, now));
-    assertThrows(CertificateException.class, () -> CertificateAuthority.load(oldNode, OLD_KEY, now));
+    assertThrows(
+        CertificateException.class, () -> CertificateAuthority.load(oldNode, OLD_KEY, now));
   }
 
   private void validate(X509Certificate node, X509Certificate ca) throws GeneralSecurityException {
@@ -113,8 +114,10 @@ class CertificateAuthorityTest {
     assertEquals(old.getSigAlgOID(), issued.getSigAlgOID());
     assertEquals(old.getCriticalExtensionOIDs(), issued.getCriticalExtensionOIDs());
     assertEquals(old.getNonCriticalExtensionOIDs(), issued.getNonCriticalExtensionOIDs());
-    Stream.concat(old.getCriticalExtensionOIDs().stream(), old.getNonCriticalExtensionOIDs().stream())
-        .forEach(id -> assertArrayEquals(old.getExtensionValue(id), issued.getExtensionValue(id), id));
+    Stream.concat(
+            old.getCriticalExtensionOIDs().stream(), old.getNonCriticalExtensionOIDs().stream())
+        .forEach(
+            id -> assertArrayEquals(old.getExtensionValue(id), issued.getExtensionValue(id), id));
   }
 
   private static X509Certificate parse(String pem) throws CertificateException {

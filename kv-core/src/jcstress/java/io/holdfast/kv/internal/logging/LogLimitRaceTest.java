@@ -16,10 +16,7 @@ import org.openjdk.jcstress.infra.results.III_Result;
     id = "1, 0, 1",
     expect = ACCEPTABLE,
     desc = "the suppressed line is counted in the next one")
-@Outcome(
-    id = "1, 1, 0",
-    expect = ACCEPTABLE,
-    desc = "the suppressed line is counted in this one")
+@Outcome(id = "1, 1, 0", expect = ACCEPTABLE, desc = "the suppressed line is counted in this one")
 @Outcome(expect = FORBIDDEN, desc = "both or neither logged, or miscounted")
 @State
 public class LogLimitRaceTest {

@@ -392,7 +392,9 @@ public final class SessionLease {
           "Renewals of lease {} are late: it will be lost in {} unless one is confirmed{}",
           record.key(),
           DurationText.display(left),
-          omitted == 0 ? "" : " (similar warnings omitted since the previous one: " + omitted + ")");
+          omitted == 0
+              ? ""
+              : " (similar warnings omitted since the previous one: " + omitted + ")");
     }
   }
 

@@ -21,7 +21,8 @@ public final class AuditLog {
 
   /** By bucket, and low, because a bucket with a history may hold an application's busy data. */
   private static final LogLimit.PerKey CHANGES =
-      new LogLimit.PerKey(() -> new LogLimit(CHANGES_PER_HOUR, Duration.ofHours(1), System::nanoTime));
+      new LogLimit.PerKey(
+          () -> new LogLimit(CHANGES_PER_HOUR, Duration.ofHours(1), System::nanoTime));
 
   private AuditLog() {}
 

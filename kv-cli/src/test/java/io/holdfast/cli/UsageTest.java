@@ -60,7 +60,7 @@ class UsageTest {
         "kv put b k v --ttk=5s | unknown option '--ttk': did you mean '--ttl'? | holdfast help kv put",
         "kv put b k v --- | unknown option '---'; if it is an argument, put '--' | holdfast help kv put",
         "demoo | holdfast has no command 'demoo': did you mean 'demo' | holdfast help",
-        "config stauts | holdfast config has no command 'stauts': did you mean 'status' | holdfast help config",
+        "config statsu | holdfast config has no command 'statsu': did you mean 'status' | holdfast help config",
         "kv wach | holdfast kv has no command 'wach': did you mean 'watch' | holdfast help kv",
         "server --port x | '--port': 'x' is not a whole number | holdfast help server",
         "server --port 99999999999 | is out of range: the maximum is 2147483647 | holdfast help server",

@@ -13,10 +13,10 @@ import java.util.TreeMap;
  *
  * @param percent the percentage of instances, 0 to 100; approximate in a small fleet
  * @param labels the labels and values that an instance must have
- * @param mostRefusals how many instances may reject the change before it is withdrawn, or {@link
+ * @param maxRejections how many instances may reject the change before it is withdrawn, or {@link
  *     Integer#MAX_VALUE} for no limit
  */
-public record Audience(int percent, SortedMap<String, String> labels, int mostRefusals) {
+public record Audience(int percent, SortedMap<String, String> labels, int maxRejections) {
   /**
    * Creates an audience with a copy of the labels.
    *
@@ -26,8 +26,8 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
     if (percent < 0 || percent > 100) {
       throw new InvalidArgumentException("percent must be 0 to 100, got " + percent);
     }
-    if (mostRefusals < 0) {
-      throw new InvalidArgumentException("maxRejections must be 0 or more, got " + mostRefusals);
+    if (maxRejections < 0) {
+      throw new InvalidArgumentException("maxRejections must be 0 or more, got " + maxRejections);
     }
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
@@ -50,7 +50,7 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
    * @return a copy with this setting
    */
   public Audience labels(Map<String, String> required) {
-    return new Audience(percent, new TreeMap<>(required), mostRefusals);
+    return new Audience(percent, new TreeMap<>(required), maxRejections);
   }
 
   /**
@@ -62,36 +62,6 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
    */
   public Audience maxRejections(int max) {
     return new Audience(percent, labels, max);
-  }
-
-  /**
-   * Does the same as {@link #maxRejections(int)}.
-   *
-   * @param max the number of rejections to tolerate
-   * @return a copy with this setting
-   * @deprecated Use {@link #maxRejections(int)}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public Audience mostRefusals(int max) {
-    return maxRejections(max);
-  }
-
-  /** {@return how many instances may reject the change before it is withdrawn} */
-  public int maxRejections() {
-    return mostRefusals;
-  }
-
-  /**
-   * Does the same as {@link #maxRejections()}.
-   *
-   * @return the number of rejections to tolerate
-   * @deprecated Use {@link #maxRejections()}.
-   */
-  @Deprecated(since = "0.3.0")
-  @Override
-  public int mostRefusals() {
-    return mostRefusals;
   }
 
   /**

@@ -64,19 +64,7 @@ public interface ConfigValue<T> {
    * @param consumer receives each value
    * @return a subscription that removes the consumer when closed
    */
-  default Subscription subscribe(Consumer<? super T> consumer) {
-    return use(consumer);
-  }
-
-  /**
-   * Does the same as {@link #subscribe}.
-   *
-   * @param consumer receives each value
-   * @return a subscription that removes the consumer when closed
-   * @deprecated Use {@link #subscribe}.
-   */
-  @Deprecated(since = "0.3.0")
-  Subscription use(Consumer<? super T> consumer);
+  Subscription subscribe(Consumer<? super T> consumer);
 
   /**
    * Registers a listener for future rejections; {@link #rejection} returns the current one. A slow

@@ -87,18 +87,6 @@ public final class ConfigWriter {
   }
 
   /**
-   * Does the same as {@link #snapshotAsync}.
-   *
-   * @return a stage with a snapshot of the latest revision
-   * @deprecated Use {@link #snapshotAsync}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public CompletionStage<ConfigSnapshot> nowAsync() {
-    return snapshotAsync();
-  }
-
-  /**
    * Reads the current values.
    *
    * @return a snapshot of the latest revision
@@ -106,19 +94,6 @@ public final class ConfigWriter {
    */
   public ConfigSnapshot snapshot() throws InterruptedException {
     return Waiting.on(snapshotAsync());
-  }
-
-  /**
-   * Does the same as {@link #snapshot}.
-   *
-   * @return a snapshot of the latest revision
-   * @throws InterruptedException if interrupted while waiting
-   * @deprecated Use {@link #snapshot}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public ConfigSnapshot now() throws InterruptedException {
-    return snapshot();
   }
 
   /**

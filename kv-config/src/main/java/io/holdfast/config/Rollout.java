@@ -161,19 +161,6 @@ public final class Rollout {
   }
 
   /**
-   * Does the same as {@link #updateAudienceAsync}.
-   *
-   * @param audience the new audience
-   * @return a stage with the updated change
-   * @deprecated Use {@link #updateAudienceAsync}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public CompletionStage<StagedChange> showAsync(Audience audience) {
-    return updateAudienceAsync(audience);
-  }
-
-  /**
    * Replaces the audience of the staged change; see {@link #updateAudienceAsync}.
    *
    * @param audience the new audience
@@ -182,20 +169,6 @@ public final class Rollout {
    */
   public StagedChange updateAudience(Audience audience) throws InterruptedException {
     return Waiting.on(updateAudienceAsync(audience));
-  }
-
-  /**
-   * Does the same as {@link #updateAudience}.
-   *
-   * @param audience the new audience
-   * @return the updated change
-   * @throws InterruptedException if interrupted while waiting
-   * @deprecated Use {@link #updateAudience}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public StagedChange show(Audience audience) throws InterruptedException {
-    return updateAudience(audience);
   }
 
   /**

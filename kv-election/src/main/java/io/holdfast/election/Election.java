@@ -64,20 +64,7 @@ public interface Election {
    * @return the candidacy, which lasts until it or its client is closed
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
-  default Candidacy startCandidacy(Bytes value, TermListener listener) {
-    return stand(value, listener);
-  }
-
-  /**
-   * Does the same as {@link #startCandidacy}.
-   *
-   * @param value the value to publish while leading, such as an address
-   * @param listener notified on the scheduler's threads when each term starts and ends
-   * @return the candidacy, which lasts until it or its client is closed
-   * @deprecated Use {@link #startCandidacy}.
-   */
-  @Deprecated(since = "0.3.0")
-  Candidacy stand(Bytes value, TermListener listener);
+  Candidacy startCandidacy(Bytes value, TermListener listener);
 
   /**
    * Campaigns like {@link #startCandidacy} and runs a task in each term. The task is interrupted

@@ -68,19 +68,6 @@ public interface Hold extends AutoCloseable {
    * @throws InvalidArgumentException if {@code timeout} is not positive
    */
   default Duration limitTimeout(Duration timeout) {
-    return clamp(timeout);
-  }
-
-  /**
-   * Does the same as {@link #limitTimeout}.
-   *
-   * @param timeout the desired timeout, positive
-   * @return the lesser of {@code timeout} and {@link #safeFor}, the latter truncated to
-   *     milliseconds
-   * @deprecated Use {@link #limitTimeout}.
-   */
-  @Deprecated(since = "0.3.0")
-  default Duration clamp(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new InvalidArgumentException(
           "timeout under lock '" + name() + "' must be positive, got " + DurationText.of(timeout));
@@ -102,19 +89,7 @@ public interface Hold extends AutoCloseable {
    *     provides, or the remaining maximum hold time
    * @throws InterruptedException if interrupted while waiting
    */
-  default void ensureHeldFor(Duration duration) throws InterruptedException {
-    ensure(duration);
-  }
-
-  /**
-   * Does the same as {@link #ensureHeldFor}.
-   *
-   * @param duration the required remaining time
-   * @throws InterruptedException if interrupted while waiting
-   * @deprecated Use {@link #ensureHeldFor}.
-   */
-  @Deprecated(since = "0.3.0")
-  void ensure(Duration duration) throws InterruptedException;
+  void ensureHeldFor(Duration duration) throws InterruptedException;
 
   /**
    * Ensures asynchronously that the lock is held for the given time.
@@ -126,21 +101,7 @@ public interface Hold extends AutoCloseable {
    * @throws InvalidArgumentException if {@code duration} exceeds half of the time that a renewal
    *     provides
    */
-  default CompletableFuture<Void> ensureHeldForAsync(Duration duration) {
-    return ensureAsync(duration);
-  }
-
-  /**
-   * Does the same as {@link #ensureHeldForAsync}.
-   *
-   * @param duration the required remaining time
-   * @return a future that fails with {@link LockLostException} if the lock is not held, or with
-   *     {@link InvalidArgumentException} if {@code duration} exceeds the remaining maximum hold
-   *     time
-   * @deprecated Use {@link #ensureHeldForAsync}.
-   */
-  @Deprecated(since = "0.3.0")
-  CompletableFuture<Void> ensureAsync(Duration duration);
+  CompletableFuture<Void> ensureHeldForAsync(Duration duration);
 
   /** {@return the current state: held, at risk, released or lost} */
   HoldState state();

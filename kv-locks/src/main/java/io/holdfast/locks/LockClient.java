@@ -163,13 +163,6 @@ final class LockClient implements Locks, ClosingClient {
         found -> new LockListing(found).chain(keys.name()));
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public CompletableFuture<WaitChain> whyAsync(String name) {
-    return waitChainAsync(name);
-  }
-
   @Override
   public Optional<LeaseStatus> lease() {
     return session.reports.status();
@@ -183,13 +176,6 @@ final class LockClient implements Locks, ClosingClient {
   @Override
   public Optional<Throwable> storeFailure() {
     return session.storeFailure();
-  }
-
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public Optional<Throwable> silence() {
-    return storeFailure();
   }
 
   @Override

@@ -184,9 +184,7 @@ public interface Locks extends AutoCloseable {
    * @param name the mutex name
    * @return a future with the holder, or empty if the mutex is free
    */
-  default CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
-    return statusAsync(name).thenApply(LockStatus::holder);
-  }
+  CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name);
 
   /**
    * Calls {@link #holderAsync} and waits for the result.
@@ -207,19 +205,7 @@ public interface Locks extends AutoCloseable {
    * @param name the mutex name
    * @return a future with the chain; fails as {@link #statusAsync} does
    */
-  default CompletableFuture<WaitChain> waitChainAsync(String name) {
-    return whyAsync(name);
-  }
-
-  /**
-   * Does the same as {@link #waitChainAsync}.
-   *
-   * @param name the mutex name
-   * @return a future with the chain; fails as {@link #statusAsync} does
-   * @deprecated Use {@link #waitChainAsync}.
-   */
-  @Deprecated(since = "0.3.0")
-  CompletableFuture<WaitChain> whyAsync(String name);
+  CompletableFuture<WaitChain> waitChainAsync(String name);
 
   /**
    * Calls {@link #waitChainAsync} and waits for the result.
@@ -229,20 +215,7 @@ public interface Locks extends AutoCloseable {
    * @throws InterruptedException if interrupted while waiting
    */
   default WaitChain waitChain(String name) throws InterruptedException {
-    return why(name);
-  }
-
-  /**
-   * Does the same as {@link #waitChain}.
-   *
-   * @param name the mutex name
-   * @return the chain of holders
-   * @throws InterruptedException if interrupted while waiting
-   * @deprecated Use {@link #waitChain}.
-   */
-  @Deprecated(since = "0.3.0")
-  default WaitChain why(String name) throws InterruptedException {
-    return Waiting.on(whyAsync(name));
+    return Waiting.on(waitChainAsync(name));
   }
 
   /**
@@ -268,18 +241,7 @@ public interface Locks extends AutoCloseable {
    *
    * @return the error if the store is unreachable, overloaded or closed; otherwise empty
    */
-  default Optional<Throwable> storeFailure() {
-    return silence();
-  }
-
-  /**
-   * Does the same as {@link #storeFailure}.
-   *
-   * @return the error if the store is unreachable, overloaded or closed; otherwise empty
-   * @deprecated Use {@link #storeFailure}.
-   */
-  @Deprecated(since = "0.3.0")
-  Optional<Throwable> silence();
+  Optional<Throwable> storeFailure();
 
   /**
    * Lists the mutexes that have a holder or a waiter. Reads all their keys.

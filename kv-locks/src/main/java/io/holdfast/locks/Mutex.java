@@ -116,19 +116,7 @@ public interface Mutex {
    * @param value the value that other clients see in {@link LockStatus.Holder#value}
    * @return the view
    */
-  default Mutex withValue(Bytes value) {
-    return showing(value);
-  }
-
-  /**
-   * Does the same as {@link #withValue}.
-   *
-   * @param value the value that other clients see in {@link LockStatus.Holder#value}
-   * @return the view
-   * @deprecated Use {@link #withValue}.
-   */
-  @Deprecated(since = "0.3.0")
-  Mutex showing(Bytes value);
+  Mutex withValue(Bytes value);
 
   /**
    * Returns a view of this lock with a maximum hold time, counted from when this process sees the

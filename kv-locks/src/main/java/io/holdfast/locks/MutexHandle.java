@@ -13,20 +13,7 @@ public interface MutexHandle extends Hold {
    * @return a future that completes when it is stored; fails with {@link LockLostException} if the
    *     lock is not held
    */
-  default CompletableFuture<Void> updateValueAsync(Bytes value) {
-    return showAsync(value);
-  }
-
-  /**
-   * Does the same as {@link #updateValueAsync}.
-   *
-   * @param value the new value
-   * @return a future that completes when it is stored; fails with {@link LockLostException} if the
-   *     lock is not held
-   * @deprecated Use {@link #updateValueAsync}.
-   */
-  @Deprecated(since = "0.3.0")
-  CompletableFuture<Void> showAsync(Bytes value);
+  CompletableFuture<Void> updateValueAsync(Bytes value);
 
   /**
    * Calls {@link #updateValueAsync} and waits for the result.
@@ -35,19 +22,7 @@ public interface MutexHandle extends Hold {
    * @throws InterruptedException if interrupted while waiting
    */
   default void updateValue(Bytes value) throws InterruptedException {
-    show(value);
-  }
-
-  /**
-   * Does the same as {@link #updateValue}.
-   *
-   * @param value the new value
-   * @throws InterruptedException if interrupted while waiting
-   * @deprecated Use {@link #updateValue}.
-   */
-  @Deprecated(since = "0.3.0")
-  default void show(Bytes value) throws InterruptedException {
-    Waiting.on(showAsync(value));
+    Waiting.on(updateValueAsync(value));
   }
 
   /**

@@ -154,12 +154,11 @@ class HoldEndTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Released programs still call it.
   void shouldFailToEnsureAReleasedHold() {
     var held = alice.acquire("a");
     world.get(held.releaseAsync());
 
-    assertThrows(LockLostException.class, () -> held.ensure(ofSeconds(1)));
+    assertThrows(LockLostException.class, () -> held.ensureHeldFor(ofSeconds(1)));
   }
 
   @Test

@@ -55,13 +55,6 @@ public final class MutexElection implements Election {
     return candidacies.start(this, value, terms);
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public Candidacy stand(Bytes value, TermListener listener) {
-    return startCandidacy(value, listener);
-  }
-
   @Override
   public Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy) {
     var terms =

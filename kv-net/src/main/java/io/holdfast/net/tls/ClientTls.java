@@ -67,35 +67,9 @@ public record ClientTls(
     return new ClientTls(authorities, certificateFile, keyFile, first);
   }
 
-  /**
-   * Does the same as {@link #withCertificate}.
-   *
-   * @param certificateFile a PEM file with the certificate chain
-   * @param keyFile a PEM file with the unencrypted key
-   * @return the new settings
-   * @deprecated Use {@link #withCertificate}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public ClientTls show(Path certificateFile, Path keyFile) {
-    return withCertificate(certificateFile, keyFile);
-  }
-
   /** {@return a copy that starts TLS immediately, for servers configured to handshake first} */
   public ClientTls handshakeFirst() {
     return new ClientTls(authorities, certificate, key, true);
-  }
-
-  /**
-   * Does the same as {@link #handshakeFirst}.
-   *
-   * @return the new settings
-   * @deprecated Use {@link #handshakeFirst}.
-   */
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public ClientTls atOnce() {
-    return handshakeFirst();
   }
 
   /**

@@ -280,13 +280,6 @@ final class BoundValue<T> implements ConfigValue<T> {
     return () -> listeners.remove(guarded);
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public Subscription use(Consumer<? super T> user) {
-    return subscribe(user);
-  }
-
   @Override
   public Subscription onRejection(Consumer<? super Rejection> listener) {
     return listen(

@@ -45,13 +45,6 @@ public final class QueuedMutex implements Mutex {
     return new QueuedMutex(registry, keys, newValue, times);
   }
 
-  @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  @Override
-  public Mutex showing(Bytes newValue) {
-    return withValue(newValue);
-  }
-
   @Override
   public Mutex atMost(Duration longest) {
     return new QueuedMutex(registry, keys, value, times.atMost(name(), longest));

@@ -3,7 +3,6 @@ package io.holdfast.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
@@ -521,19 +520,11 @@ public interface Bucket {
    * bucket is recreated or restored meanwhile. On NATS, and until all nodes are known to run 0.8.0
    * or later, it can then remove new values.
    *
-   * <p>The default implementation fails with {@link InvalidArgumentException}. A wrapper must
-   * forward this method.
-   *
    * @param olderThan the minimum age of a marker by this process's clock; zero selects all
    * @param progress receives the number of markers removed so far, on a callback thread
    * @return the number of markers removed
    */
-  default CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress) {
-    return CompletableFuture.failedFuture(
-        new InvalidArgumentException(
-            "cannot compact bucket '%s': %s does not implement compactAsync; use the store's own bucket"
-                .formatted(name(), getClass().getName())));
-  }
+  CompletionStage<Long> compactAsync(Duration olderThan, LongConsumer progress);
 
   /**
    * Removes the markers of deleted keys; see {@link #compactAsync}.

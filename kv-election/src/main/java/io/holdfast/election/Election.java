@@ -113,9 +113,7 @@ public interface Election {
    * @return a future with the leader, if there is one, and then the others in the order in which
    *     they will be elected
    */
-  default CompletableFuture<List<Candidate>> candidatesAsync() {
-    throw new UnsupportedOperationException("this implementation does not support candidatesAsync");
-  }
+  CompletableFuture<List<Candidate>> candidatesAsync();
 
   /**
    * Calls {@link #candidatesAsync} and waits for the result.

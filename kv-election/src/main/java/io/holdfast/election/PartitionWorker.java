@@ -15,9 +15,7 @@ public interface PartitionWorker extends AutoCloseable {
   String id();
 
   /** {@return the name of the set} */
-  default String set() {
-    throw new UnsupportedOperationException("this worker does not know its set's name");
-  }
+  String set();
 
   /** {@return the partitions that this worker owns at this moment, sorted by name} */
   Set<String> owned();

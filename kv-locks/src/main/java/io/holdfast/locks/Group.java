@@ -38,9 +38,7 @@ public interface Group {
      *     one lease TTL without a reply, and the update then continues in the background.
      * @throws io.holdfast.kv.InvalidArgumentException if the store is plain NATS
      */
-    default CompletableFuture<Void> updateValueAsync(Bytes value) {
-      throw new UnsupportedOperationException("this membership cannot change its value");
-    }
+    CompletableFuture<Void> updateValueAsync(Bytes value);
 
     /**
      * Calls {@link #updateValueAsync} and waits for the result.
@@ -139,9 +137,7 @@ public interface Group {
    * @throws io.holdfast.kv.InvalidArgumentException if the ID is empty or too long, or the store is
    *     plain NATS
    */
-  default CompletableFuture<Membership> joinAsync(String id, Bytes value) {
-    throw new UnsupportedOperationException("this group chooses its members' IDs");
-  }
+  CompletableFuture<Membership> joinAsync(String id, Bytes value);
 
   /**
    * Calls {@link #joinAsync(String, Bytes)} and waits for the result.

@@ -48,17 +48,13 @@ public interface ReadWriteLock {
    * @return the view
    * @throws io.holdfast.kv.InvalidArgumentException if the time is out of range
    */
-  default ReadWriteLock atMost(Duration longest) {
-    throw new UnsupportedOperationException("this implementation does not support atMost");
-  }
+  ReadWriteLock atMost(Duration longest);
 
   /**
    * {@return a reentrant, thread-owned view of this lock as a {@link
    * java.util.concurrent.locks.ReadWriteLock}}
    */
-  default ThreadOwnedReadWriteLock asLock() {
-    throw new UnsupportedOperationException("this implementation does not support asLock");
-  }
+  ThreadOwnedReadWriteLock asLock();
 
   /**
    * Converts a write hold to a read hold without admitting another writer in between.

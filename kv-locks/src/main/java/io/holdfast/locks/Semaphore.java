@@ -33,10 +33,7 @@ public interface Semaphore extends Acquirable {
    *
    * @return the view
    */
-  default Semaphore allowingOtherSizes() {
-    throw new UnsupportedOperationException(
-        "this implementation does not support allowingOtherSizes");
-  }
+  Semaphore allowingOtherSizes();
 
   /**
    * Returns a view in which each hold has several permits. They are granted all at once and
@@ -51,9 +48,7 @@ public interface Semaphore extends Acquirable {
    * @return the view
    * @throws io.holdfast.kv.InvalidArgumentException if {@code count} is out of range
    */
-  default Acquirable permits(int count) {
-    throw new UnsupportedOperationException("this implementation does not support permits");
-  }
+  Acquirable permits(int count);
 
   /**
    * Acquires several permits, all or none, as {@code permits(count).acquire(timeout)} does.
@@ -85,10 +80,7 @@ public interface Semaphore extends Acquirable {
    *
    * @return a future with the number, which is zero if a resize left more holders than permits
    */
-  default CompletableFuture<Integer> availablePermitsAsync() {
-    throw new UnsupportedOperationException(
-        "this implementation does not support availablePermitsAsync");
-  }
+  CompletableFuture<Integer> availablePermitsAsync();
 
   /**
    * Calls {@link #availablePermitsAsync} and waits for the result.

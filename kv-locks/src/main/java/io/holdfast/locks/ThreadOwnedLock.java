@@ -76,9 +76,7 @@ public interface ThreadOwnedLock extends Lock {
    * @return the hold
    * @throws LockOwnershipException if this thread has not locked it
    */
-  default Hold currentHold() {
-    throw new UnsupportedOperationException("this implementation does not support currentHold");
-  }
+  Hold currentHold();
 
   /**
    * Checks whether this thread has locked it and the lock is {@linkplain Hold#held still held}.
@@ -93,9 +91,7 @@ public interface ThreadOwnedLock extends Lock {
    * {@return how often this thread has locked it without unlocking, or 0 if {@link
    * #isHeldByCurrentThread} is false}
    */
-  default int getHoldCount() {
-    throw new UnsupportedOperationException("this implementation does not support getHoldCount");
-  }
+  int getHoldCount();
 
   /**
    * Reads from the store whether any thread of any process holds this lock. The answer is for
@@ -105,9 +101,7 @@ public interface ThreadOwnedLock extends Lock {
    *     hold time}
    * @throws io.holdfast.kv.UnavailableException if the store is unreachable
    */
-  default boolean isLocked() {
-    throw new UnsupportedOperationException("this implementation does not support isLocked");
-  }
+  boolean isLocked();
 
   /**
    * Not supported.

@@ -101,9 +101,7 @@ public interface Jobs extends AutoCloseable {
    * @throws io.holdfast.kv.InvalidArgumentException if two jobs have the same name
    * @throws IllegalStateException if already started
    */
-  default void start(JobOptions options, Job... jobs) {
-    throw new UnsupportedOperationException("this job scheduler takes no options");
-  }
+  void start(JobOptions options, Job... jobs);
 
   /**
    * Defines another job in this process. Add it in every process that may run it. Its ticks count
@@ -114,9 +112,7 @@ public interface Jobs extends AutoCloseable {
    * @throws IllegalStateException if not started
    * @throws io.holdfast.kv.UnavailableException if draining or closed
    */
-  default void add(Job job) {
-    throw new UnsupportedOperationException("this job scheduler cannot add jobs");
-  }
+  void add(Job job);
 
   /**
    * Stops scheduling a job in this process. An active run continues, and the history is kept. To
@@ -125,9 +121,7 @@ public interface Jobs extends AutoCloseable {
    * @param job the job's name
    * @return whether this process had such a job
    */
-  default boolean remove(String job) {
-    throw new UnsupportedOperationException("this job scheduler cannot remove jobs");
-  }
+  boolean remove(String job);
 
   /**
    * {@linkplain #remove Removes} a job from this process and deletes all that is stored about it:
@@ -138,9 +132,7 @@ public interface Jobs extends AutoCloseable {
    * @param job the job's name
    * @return a future that completes when the job is deleted
    */
-  default CompletableFuture<Void> forgetAsync(String job) {
-    throw new UnsupportedOperationException("this job scheduler cannot forget jobs");
-  }
+  CompletableFuture<Void> forgetAsync(String job);
 
   /**
    * Removes a job and deletes all that is stored about it; see {@link #forgetAsync}.
@@ -185,9 +177,7 @@ public interface Jobs extends AutoCloseable {
    * @param scheduled the time of the tick
    * @return a future that completes when the request is stored
    */
-  default CompletableFuture<Void> retryAsync(String job, Instant scheduled) {
-    throw new UnsupportedOperationException("this job scheduler cannot retry ticks");
-  }
+  CompletableFuture<Void> retryAsync(String job, Instant scheduled);
 
   /**
    * Requests another attempt at a tick and returns when the request is stored; see {@link

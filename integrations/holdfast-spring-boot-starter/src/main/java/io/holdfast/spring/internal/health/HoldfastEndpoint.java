@@ -47,7 +47,7 @@ public final class HoldfastEndpoint {
     try {
       status.put("partitions", partitions());
       status.put("jobs", jobs());
-    } catch (HoldfastException | UnsupportedOperationException e) {
+    } catch (HoldfastException e) {
       status.put("error", String.valueOf(e.getMessage()));
     }
     return status;

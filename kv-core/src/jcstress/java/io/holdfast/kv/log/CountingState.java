@@ -7,6 +7,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.WallTime;
 import java.io.InputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what is applied, in a plain field: the log has to order the accesses. */
 final class CountingState implements AppliedState {
@@ -18,6 +19,21 @@ final class CountingState implements AppliedState {
   public List<Outcome> apply(EntryHeader header, List<Command> commands) {
     applied++;
     return List.of(APPLIED);
+  }
+
+  @Override
+  public @Nullable List<Outcome> refusals(LeaseTime now, List<Command> batch) {
+    return null;
+  }
+
+  @Override
+  public MemberList members() {
+    return MemberList.NONE;
+  }
+
+  @Override
+  public boolean isWatched() {
+    return false;
   }
 
   @Override

@@ -29,9 +29,7 @@ public interface AppliedState {
    * @return the outcomes if {@link #apply} would certainly reject all of them and record nothing,
    *     otherwise null
    */
-  default @Nullable List<Outcome> refusals(LeaseTime now, List<Command> commands) {
-    return null;
-  }
+  @Nullable List<Outcome> refusals(LeaseTime now, List<Command> commands);
 
   /** Returns the lease time of the last applied entry. */
   LeaseTime leaseTime();
@@ -43,17 +41,13 @@ public interface AppliedState {
   LeaseTime nextDeadline();
 
   /** Returns the replicated member list. */
-  default MemberList members() {
-    return MemberList.NONE;
-  }
+  MemberList members();
 
   /**
    * Returns whether a local reader may be waiting for changes. Unlike the other methods, this may
    * be called from any thread.
    */
-  default boolean isWatched() {
-    return false;
-  }
+  boolean isWatched();
 
   /** Returns the index of the last applied log entry, or 0 if none. */
   long appliedIndex();

@@ -3,7 +3,6 @@ package io.holdfast.kv.store;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Internal;
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
@@ -43,9 +42,7 @@ public interface LocalStore extends KeyValueStore {
    * @param sender the client, or the chain of its writes that the command continues
    * @return its outcome
    */
-  default CompletableFuture<Outcome> submit(Command command, Sender sender) {
-    return submit(command);
-  }
+  CompletableFuture<Outcome> submit(Command command, Sender sender);
 
   /**
    * Waits for local state to become current.
@@ -69,15 +66,11 @@ public interface LocalStore extends KeyValueStore {
    * Returns whether this node has had no contact with a leader for longer than an election takes,
    * so that its state may be missing acknowledged writes.
    */
-  default boolean isIsolated() {
-    return false;
-  }
+  boolean isIsolated();
 
   /** {@return whether this node has peers, but is isolated and waits for disk space} */
   @Internal
-  default boolean isIsolatedByFullDisk() {
-    return false;
-  }
+  boolean isIsolatedByFullDisk();
 
   /**
    * Checks whether the commands of a format may be submitted.
@@ -85,9 +78,7 @@ public interface LocalStore extends KeyValueStore {
    * @param format a format of this release, such as {@link Command.Compact#FORMAT}
    * @return whether all nodes are known to read it
    */
-  default boolean supportsFormat(int format) {
-    return false;
-  }
+  boolean supportsFormat(int format);
 
   /**
    * Returns a view of the applied state, which may be stale unless preceded by {@link
@@ -136,10 +127,7 @@ public interface LocalStore extends KeyValueStore {
    * Reads ranges like {@link io.holdfast.kv.Bucket#rangesAsync}. The future may complete on the
    * apply thread: never block there.
    */
-  default CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
-    return liveEntries(bucket, ranges.stream().map(KeyRange::filter).toList())
-        .thenApply(live -> RangeResult.selectAll(ranges, live));
-  }
+  CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges);
 
   /**
    * Captures the whole state for a backup.
@@ -147,8 +135,5 @@ public interface LocalStore extends KeyValueStore {
    * @return a snapshot with all writes acknowledged before this call, which retains replaced values
    *     for as long as it is referenced
    */
-  default CompletableFuture<AppliedState.Captured> capture() {
-    return CompletableFuture.failedFuture(
-        new InvalidArgumentException("this store does not support backups"));
-  }
+  CompletableFuture<AppliedState.Captured> capture();
 }

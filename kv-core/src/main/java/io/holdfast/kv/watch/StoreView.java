@@ -28,29 +28,19 @@ public interface StoreView {
   StateUsage usage();
 
   /** Returns how the quota was chosen. */
-  default QuotaSource quotaSource() {
-    return QuotaSource.LEGACY;
-  }
+  QuotaSource quotaSource();
 
   /** Returns whether the reserve for locks ignores short-lived markers and request outcomes. */
-  default boolean isReserveUpgraded() {
-    return false;
-  }
+  boolean isReserveUpgraded();
 
   /** Returns how long after a lease time a restored store rejects owned keys in all buckets. */
-  default Duration lockDelay(long leaseNanos) {
-    return Duration.ZERO;
-  }
+  Duration lockDelay(long leaseNanos);
 
   /** Returns the rest of a bucket's own, longer lock delay, or zero if it has none. */
-  default Duration lockDelay(String bucket, long leaseNanos) {
-    return Duration.ZERO;
-  }
+  Duration lockDelay(String bucket, long leaseNanos);
 
   /** Returns the latest timestamp in the log. It stays if a clock is set back. */
-  default Instant time() {
-    return Instant.EPOCH;
-  }
+  Instant time();
 
   /** Registers a listener for entries republished from now on. */
   void addListener(RepublishListener listener);

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Remembers what a log applied and fails when two threads apply at once. */
 final class RecordingState implements AppliedState {
@@ -36,6 +37,21 @@ final class RecordingState implements AppliedState {
     } finally {
       inside.decrementAndGet();
     }
+  }
+
+  @Override
+  public @Nullable List<Outcome> refusals(LeaseTime now, List<Command> batch) {
+    return null;
+  }
+
+  @Override
+  public MemberList members() {
+    return MemberList.NONE;
+  }
+
+  @Override
+  public boolean isWatched() {
+    return false;
   }
 
   @Override

@@ -27,19 +27,13 @@ public interface ClusterLog {
   boolean hasRoom();
 
   /** Returns how quickly this node syncs its log. */
-  default DiskSpeed diskSpeed() {
-    return DiskSpeed.UNKNOWN;
-  }
+  DiskSpeed diskSpeed();
 
   /** Returns whether a disk call is overdue now. */
-  default boolean isDiskStalled() {
-    return false;
-  }
+  boolean isDiskStalled();
 
   /** Returns whether this node has disk space, reaches a leader and has caught up with it. */
-  default boolean isReady() {
-    return hasRoom();
-  }
+  boolean isReady();
 
   /** See {@link io.holdfast.kv.log.CommandLog#submit}. */
   CompletableFuture<Outcome> submit(Command command);
@@ -58,8 +52,6 @@ public interface ClusterLog {
     return self().equals(leader());
   }
 
-  /** Returns a member's name for messages. The default is its Raft identity. */
-  default String nameOf(Member member) {
-    return member.toString();
-  }
+  /** Returns a member's name for messages. */
+  String nameOf(Member member);
 }

@@ -46,10 +46,10 @@ public interface Replica {
   /**
    * Reports that the leader of {@code term} has sent entries up to {@code index}. Must not block.
    */
-  default void received(long term, long index) {}
+  void received(long term, long index);
 
   /** Reports that a read waits for an entry whose commit this follower has not learned. */
-  default void awaitsCommit(long index) {}
+  void awaitsCommit(long index);
 
   /**
    * Reports the voters of a configuration about to be appended, including old voters during joint
@@ -66,9 +66,7 @@ public interface Replica {
   void asked(byte[] request, Consumer<byte[]> answer);
 
   /** Returns whether {@link #asked} never blocks on a request that starts with this byte. */
-  default boolean answersQuickly(byte firstByte) {
-    return false;
-  }
+  boolean answersQuickly(byte firstByte);
 
   /** Captures the state as of the last applied entry. */
   AppliedState.Captured capture();

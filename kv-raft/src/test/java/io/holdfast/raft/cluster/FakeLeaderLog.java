@@ -41,6 +41,26 @@ class FakeLeaderLog implements ClusterLog, Voters {
   }
 
   @Override
+  public DiskSpeed diskSpeed() {
+    return DiskSpeed.UNKNOWN;
+  }
+
+  @Override
+  public boolean isDiskStalled() {
+    return false;
+  }
+
+  @Override
+  public boolean isReady() {
+    return hasRoom();
+  }
+
+  @Override
+  public String nameOf(Member member) {
+    return member.toString();
+  }
+
+  @Override
   public CompletableFuture<Outcome> submit(Command command) {
     throw new AssertionError(command);
   }

@@ -22,6 +22,17 @@ public abstract class QuietReplica implements Replica {
   public void notFollowing() {}
 
   @Override
+  public void received(long term, long index) {}
+
+  @Override
+  public void awaitsCommit(long index) {}
+
+  @Override
+  public boolean answersQuickly(byte firstByte) {
+    return false;
+  }
+
+  @Override
   public void asked(byte[] request, Consumer<byte[]> answer) {}
 
   @Override

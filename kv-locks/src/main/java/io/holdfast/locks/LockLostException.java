@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an operation requires a lock that is no longer held. Another client may already hold
@@ -30,9 +29,7 @@ public final class LockLostException extends HoldfastException {
   private final String lock;
   private final FencingToken token;
   private final HoldState state;
-
-  /** Null if an earlier version serialized this exception. */
-  private final @Nullable Outcome outcome;
+  private final Outcome outcome;
 
   /**
    * Creates the exception.
@@ -97,7 +94,7 @@ public final class LockLostException extends HoldfastException {
 
   /** {@return whether the work under the lock took effect} */
   public Outcome outcome() {
-    return outcome == null ? Outcome.UNKNOWN : outcome;
+    return outcome;
   }
 
   private static String describe(Outcome outcome) {

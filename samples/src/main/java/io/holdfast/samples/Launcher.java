@@ -2,27 +2,16 @@ package io.holdfast.samples;
 
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
-import java.util.Map;
 
 /** Runs the sample that {@code -Dsample} names. */
 public final class Launcher {
-  /** The names of earlier releases. */
-  private static final Map<String, String> ALIASES =
-      Map.of(
-          "Together", "BarrierAndLatch",
-          "Guards", "FencedResources",
-          "Sharing", "SharedLocks",
-          "Holding", "HoldTimes",
-          "Standby", "LeaderComponent");
-
   private Launcher() {}
 
   /** Takes the sample's name, followed by its arguments. */
   public static void main(String[] args) throws Throwable {
     Class<?> sample;
     try {
-      sample =
-          Class.forName("io.holdfast.samples." + ALIASES.getOrDefault(args[0], args[0]) + "Sample");
+      sample = Class.forName("io.holdfast.samples." + args[0] + "Sample");
     } catch (ClassNotFoundException e) {
       System.err.println("there is no sample '" + args[0] + "': docs/guide/samples.md lists them");
       System.exit(2);

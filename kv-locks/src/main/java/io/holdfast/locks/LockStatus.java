@@ -48,29 +48,7 @@ public record LockStatus(
       Grip grip,
       String application,
       String thread,
-      String trace) {
-    /**
-     * Creates a holder whose application, thread and trace are unknown.
-     *
-     * @param owner the client's owner label
-     * @param host its host or container name, or an empty string if unknown
-     * @param token the fencing token
-     * @param value the value that the holder publishes, possibly empty
-     * @param lease the lease that owns the entry, if any
-     * @param since the store's timestamp of the grant
-     * @param grip why the lock is unavailable
-     */
-    public Holder(
-        String owner,
-        String host,
-        FencingToken token,
-        Bytes value,
-        Optional<LeaseRef> lease,
-        Instant since,
-        Grip grip) {
-      this(owner, host, token, value, lease, since, grip, "", "", "");
-    }
-  }
+      String trace) {}
 
   /** The reason why a lock is unavailable. */
   public enum Grip {
@@ -95,16 +73,5 @@ public record LockStatus(
    * @param since the store's timestamp of when it queued
    * @param value the value that it will publish as the holder, possibly empty
    */
-  public record Waiter(String owner, LeaseRef lease, Instant since, Bytes value) {
-    /**
-     * Creates a waiter without a value.
-     *
-     * @param owner the client's owner label
-     * @param lease the lease that owns its ticket
-     * @param since the store's timestamp of when it queued
-     */
-    public Waiter(String owner, LeaseRef lease, Instant since) {
-      this(owner, lease, since, Bytes.EMPTY);
-    }
-  }
+  public record Waiter(String owner, LeaseRef lease, Instant since, Bytes value) {}
 }

@@ -28,18 +28,4 @@ public record RecoveryReport(
   public RecoveryReport {
     bucketDelays = Collections.unmodifiableMap(new TreeMap<>(bucketDelays));
   }
-
-  /**
-   * Describes a store with the same delay in all buckets.
-   *
-   * @param lastWrite the time of the last write that it contains
-   * @param buckets the number of buckets
-   * @param entries the number of values and markers
-   * @param tokenFloor a token that all new tokens exceed
-   * @param lockDelay how long the store runs before it grants locks
-   */
-  public RecoveryReport(
-      Instant lastWrite, int buckets, long entries, FencingToken tokenFloor, Duration lockDelay) {
-    this(lastWrite, buckets, entries, tokenFloor, lockDelay, Map.of());
-  }
 }

@@ -16,9 +16,4 @@ public record JobStatus(String job, boolean paused, List<Run> runs, List<Pending
     runs = List.copyOf(runs);
     pending = List.copyOf(pending);
   }
-
-  /** Creates a status without pending attempts. */
-  public JobStatus(String job, boolean paused, List<Run> runs) {
-    this(job, paused, runs, List.of());
-  }
 }

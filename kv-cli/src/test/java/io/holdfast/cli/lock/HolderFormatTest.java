@@ -25,7 +25,7 @@ class HolderFormatTest {
             Bytes.EMPTY,
             Optional.empty(),
             Instant.EPOCH,
-            grip));
+            grip, "", "", ""));
   }
 
   @Test

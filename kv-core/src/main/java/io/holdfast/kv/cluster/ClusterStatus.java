@@ -59,47 +59,7 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
       String release,
       String clients,
       boolean ready,
-      boolean slowDisk) {
-    /** Creates the status of a node whose disk is not slow. */
-    public NodeStatus(
-        String name,
-        int number,
-        int incarnation,
-        String address,
-        Role role,
-        boolean answers,
-        long applied,
-        String release,
-        String clients,
-        boolean ready) {
-      this(
-          name,
-          number,
-          incarnation,
-          address,
-          role,
-          answers,
-          applied,
-          release,
-          clients,
-          ready,
-          false);
-    }
-
-    /** Creates the status of a node that is ready if it responded. */
-    public NodeStatus(
-        String name,
-        int number,
-        int incarnation,
-        String address,
-        Role role,
-        boolean answers,
-        long applied,
-        String release,
-        String clients) {
-      this(name, number, incarnation, address, role, answers, applied, release, clients, answers);
-    }
-  }
+      boolean slowDisk) {}
 
   /** Returns the leader, if any node reports that role. */
   public Optional<NodeStatus> leader() {

@@ -20,9 +20,4 @@ public record Request(
     Bytes payload,
     Permissions permissions,
     String user,
-    String client) {
-  /** Creates a request from an unrestricted user. */
-  public Request(String subject, Headers headers, Bytes payload) {
-    this(subject, headers, payload, Permissions.ALL, "", "a local caller");
-  }
-}
+    String client) {}

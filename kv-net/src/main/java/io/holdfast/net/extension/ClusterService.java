@@ -34,47 +34,20 @@ public final class ClusterService implements RequestService {
 
   private final @Nullable ClusterControl cluster;
   private final Supplier<CompletionStage<List<NodeCredentials>>> credentials;
-  private final @Nullable Supplier<CompletionStage<ClusterStatus>> health;
+  private final Supplier<CompletionStage<ClusterStatus>> health;
   private final Supplier<CompletionStage<List<RestartReport>>> restarts;
   private final Supplier<CompletionStage<List<NodeFinding>>> findings;
 
-  /** Creates a service that delegates to {@code cluster}. */
-  public ClusterService(ClusterControl cluster) {
-    this(cluster, () -> CompletableFuture.completedStage(List.of()));
-  }
-
   /**
-   * Creates a service that also reports the nodes' credentials, which is all that it does if {@code
-   * cluster} is null.
+   * Creates the service.
+   *
+   * @param cluster null on a standalone server, which answers only the requests for reports
+   * @param health describes a standalone server as a cluster of one
    */
   public ClusterService(
       @Nullable ClusterControl cluster,
-      Supplier<CompletionStage<List<NodeCredentials>>> credentials) {
-    this(cluster, credentials, null);
-  }
-
-  /** Creates a service that also reports the {@code health} of a standalone server on request. */
-  public ClusterService(
-      @Nullable ClusterControl cluster,
       Supplier<CompletionStage<List<NodeCredentials>>> credentials,
-      @Nullable Supplier<CompletionStage<ClusterStatus>> health) {
-    this(cluster, credentials, health, () -> CompletableFuture.completedStage(List.of()));
-  }
-
-  /** Creates a service that also collects the nodes' {@code restarts} reports on request. */
-  public ClusterService(
-      @Nullable ClusterControl cluster,
-      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
-      @Nullable Supplier<CompletionStage<ClusterStatus>> health,
-      Supplier<CompletionStage<List<RestartReport>>> restarts) {
-    this(cluster, credentials, health, restarts, () -> CompletableFuture.completedStage(List.of()));
-  }
-
-  /** Creates a service that also collects the nodes' {@code findings} on request. */
-  public ClusterService(
-      @Nullable ClusterControl cluster,
-      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
-      @Nullable Supplier<CompletionStage<ClusterStatus>> health,
+      Supplier<CompletionStage<ClusterStatus>> health,
       Supplier<CompletionStage<List<RestartReport>>> restarts,
       Supplier<CompletionStage<List<NodeFinding>>> findings) {
     this.findings = findings;
@@ -105,7 +78,7 @@ public final class ClusterService implements RequestService {
     return asksFor("credentials", verb, request)
         || asksFor(RestartJson.FIELD, verb, request)
         || asksFor(FindingsJson.FIELD, verb, request)
-        || (health != null && asksFor("health", verb, request));
+        || asksFor("health", verb, request);
   }
 
   private static boolean asksFor(String flag, ClusterVerb verb, Request request) {
@@ -123,7 +96,7 @@ public final class ClusterService implements RequestService {
       if (!Version.isSupported(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
-      if (health != null && asksFor("health", verb, request)) {
+      if (asksFor("health", verb, request)) {
         return health.get().thenApply(ClusterReply::of);
       }
       if (asksFor(FindingsJson.FIELD, verb, request)) {

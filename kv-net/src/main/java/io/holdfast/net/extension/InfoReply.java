@@ -29,23 +29,6 @@ public record InfoReply(
   /** The {@link #cluster} of a server that is not part of one. */
   public static final String STANDALONE = "standalone";
 
-  /** Creates the reply of a store without a lock delay. */
-  public InfoReply(
-      int version,
-      Durability durability,
-      String description,
-      boolean ready,
-      String leader,
-      String cluster) {
-    this(version, durability, description, ready, leader, cluster, 0);
-  }
-
-  /** Creates a reply that names no cluster. */
-  public InfoReply(
-      int version, Durability durability, String description, boolean ready, String leader) {
-    this(version, durability, description, ready, leader, "");
-  }
-
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return toReply("", SeenCheck.REACHED);

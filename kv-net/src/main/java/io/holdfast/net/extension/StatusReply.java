@@ -19,11 +19,6 @@ public record StatusReply(
     long traceFloor,
     long leaseNowMillis,
     long lockDelayMillis) {
-  /** Creates the reply for a bucket without its own lock delay. */
-  public StatusReply(long incarnation, long lastRevision, long traceFloor, long leaseNowMillis) {
-    this(incarnation, lastRevision, traceFloor, leaseNowMillis, 0);
-  }
-
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return toReply(-1);

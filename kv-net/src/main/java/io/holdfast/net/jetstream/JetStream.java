@@ -82,29 +82,10 @@ public final class JetStream implements AutoCloseable {
   /**
    * Starts JetStream. Consumers run on {@code loops} and deliver through {@code router}.
    *
-   * @param maxReplicas the highest replica count that a bucket may request
+   * @param maxReplicas the highest replica count that a bucket may request; must not block
    * @param consumerFile the file that persists consumers, or null for none
+   * @param link the other nodes, or null on a standalone server
    */
-  public static JetStream start(
-      LocalStore store,
-      Router router,
-      EventLoopGroup loops,
-      int maxReplicas,
-      @Nullable Path consumerFile) {
-    return start(store, router, loops, () -> maxReplicas, consumerFile);
-  }
-
-  /** Starts JetStream for a cluster whose size may change; {@code maxReplicas} must not block. */
-  public static JetStream start(
-      LocalStore store,
-      Router router,
-      EventLoopGroup loops,
-      IntSupplier maxReplicas,
-      @Nullable Path consumerFile) {
-    return start(store, router, loops, maxReplicas, consumerFile, null, "");
-  }
-
-  /** Starts JetStream on one node of a cluster, or standalone if {@code link} is null. */
   @Internal
   public static JetStream start(
       LocalStore store,

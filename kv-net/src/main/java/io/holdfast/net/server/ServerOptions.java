@@ -57,48 +57,6 @@ public record ServerOptions(
     @Nullable MeterRegistry meters,
     String clusterName) {
 
-  /** Creates settings with the default cluster name. */
-  public ServerOptions(
-      String host,
-      int port,
-      String serverName,
-      boolean insecure,
-      AccessRules access,
-      @Nullable TlsOptions tls,
-      int maxPayload,
-      int maxControlLine,
-      int maxConnections,
-      int maxPerAddress,
-      int maxSubscriptions,
-      long maxPendingBytes,
-      Duration writeDeadline,
-      Duration pingInterval,
-      int maxReplicas,
-      int ioThreads,
-      @Nullable Path consumers,
-      @Nullable MeterRegistry meters) {
-    this(
-        host,
-        port,
-        serverName,
-        insecure,
-        access,
-        tls,
-        maxPayload,
-        maxControlLine,
-        maxConnections,
-        maxPerAddress,
-        maxSubscriptions,
-        maxPendingBytes,
-        writeDeadline,
-        pingInterval,
-        maxReplicas,
-        ioThreads,
-        consumers,
-        meters,
-        "holdfast");
-  }
-
   /**
    * Validates the settings.
    *

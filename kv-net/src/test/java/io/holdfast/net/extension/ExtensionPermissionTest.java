@@ -336,7 +336,12 @@ class ExtensionPermissionTest {
     return NatsServer.start(
         options,
         store,
-        new ClusterService(cluster),
+        new ClusterService(
+            cluster,
+            () -> CompletableFuture.completedStage(List.of()),
+            cluster::status,
+            () -> CompletableFuture.completedStage(List.of()),
+            () -> CompletableFuture.completedStage(List.of())),
         new AdminService(store, quota, Runnable::run, options.maxPayload()),
         new ExtensionService(store, Runnable::run, options.maxPayload()));
   }

@@ -116,8 +116,8 @@ class GoldenMessagesTest {
 
   @Test
   void shouldWriteAndReadStatusAndInfo() {
-    var status = new StatusReply(17, 42, 40, 123456);
-    var info = new InfoReply(1, Durability.SYNCED, "a durable store", true, "");
+    var status = new StatusReply(17, 42, 40, 123456, 0);
+    var info = new InfoReply(1, Durability.SYNCED, "a durable store", true, "", "", 0);
 
     assertEquals(golden("status-reply.json"), status.toReply().utf8());
     assertEquals(status, StatusReply.read(fields("status-reply.json")));

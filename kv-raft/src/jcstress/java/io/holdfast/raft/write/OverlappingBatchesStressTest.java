@@ -28,7 +28,7 @@ public class OverlappingBatchesStressTest {
   private final Batcher batcher =
       new Batcher(
           BatcherActors.LIMITS,
-          new WaitLimit(new SteppedClock(now), Duration.ofMinutes(1)),
+          new WaitLimit(new SteppedClock(now), Duration.ofMinutes(1)), null, false,
           () -> true,
           sent::add);
   private final Batch first;

@@ -67,19 +67,6 @@ public sealed interface PeerQuestion {
         String clients,
         DiskSpeed disk)
         implements Answer {
-      /** Creates a report without the speed of the disk. */
-      public Health(
-          long term,
-          boolean leads,
-          Set<Member> voters,
-          Set<Member> coming,
-          long applied,
-          boolean room,
-          String release,
-          String clients) {
-        this(term, leads, voters, coming, applied, room, release, clients, DiskSpeed.UNKNOWN);
-      }
-
       /** Copies the sets. */
       public Health {
         voters = Set.copyOf(voters);

@@ -29,7 +29,7 @@ class RemovalCheckTest {
   }
 
   private static NodeStatus node(int number, Role role, boolean answers) {
-    return new NodeStatus("n" + number, number, 0, "", role, answers, 0, "", "");
+    return new NodeStatus("n" + number, number, 0, "", role, answers, 0, "", "", answers, false);
   }
 
   /** n1 leads the others, of which those in {@code silent} do not answer. */
@@ -66,7 +66,7 @@ class RemovalCheckTest {
     ClusterStatus leaving =
         with(
             status(5, 2, List.of()),
-            new NodeStatus("node-3:0", 3, 0, "", Role.LEAVING, false, 0, "", ""));
+            new NodeStatus("node-3:0", 3, 0, "", Role.LEAVING, false, 0, "", "", false, false));
 
     refused(UnavailableException.class, "node-3:0 is still being removed", leaving, 2);
     refused(InvalidArgumentException.class, "one of the last 2", status(5, 2, List.of()), 2);

@@ -28,13 +28,13 @@ class LeaderWithoutRoomTest {
   private final SteppedScheduler time = new SteppedScheduler();
   private final WaitLimit waitLimit = new WaitLimit(time.clock(), Duration.ofSeconds(4));
   private final Batcher leader =
-      new Batcher(BatchLimits.DEFAULT, waitLimit, () -> false, batch -> {});
+      new Batcher(BatchLimits.DEFAULT, waitLimit, null, false, () -> false, batch -> {});
   private final List<ForwardCodec.Request> proposed = new ArrayList<>();
   private final ForwardedWriteHandler desk =
       new ForwardedWriteHandler(
           term -> true, leader::refusal, (request, batch) -> proposed.add(request), () -> 7);
   private final Batcher follower =
-      new Batcher(BatchLimits.DEFAULT, waitLimit, () -> true, batch -> this.send(batch));
+      new Batcher(BatchLimits.DEFAULT, waitLimit, null, false, () -> true, batch -> this.send(batch));
   private final Forwarder forwarder =
       new Forwarder(
           follower,

@@ -67,7 +67,7 @@ class WriteBacklogTest {
   private final Batcher batcher =
       new Batcher(
           BatchLimits.DEFAULT,
-          new WaitLimit(time.clock(), Duration.ofSeconds(4)),
+          new WaitLimit(time.clock(), Duration.ofSeconds(4)), null, false,
           () -> true,
           this::commitLater);
   private Duration commitTime = Duration.ofMillis(500);

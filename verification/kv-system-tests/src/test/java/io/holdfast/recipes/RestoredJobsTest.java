@@ -59,7 +59,7 @@ class RestoredJobsTest {
 
       try (var restored = start("new", address);
           var operator = Jobs.on(restored.store())) {
-        assertEquals(new JobStatus(JOB, true, List.of(saved)), operator.status(JOB));
+        assertEquals(new JobStatus(JOB, true, List.of(saved), List.of()), operator.status(JOB));
         Run next = trigger(operator);
         assertEquals(saved.number() + 1, next.number());
         assertTrue(next.token().compareTo(lost.token()) > 0, next + " after " + lost);

@@ -109,8 +109,8 @@ class ProblemsTest {
             1,
             1,
             List.of(
-                new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 100_000, "", "", true),
-                new NodeStatus("n2", 2, 0, "a:2", role, up, applied, "", "", ready))));
+                new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 100_000, "", "", true, false),
+                new NodeStatus("n2", 2, 0, "a:2", role, up, applied, "", "", ready, false))));
     assertEquals(
         expected, String.join(",", problems.list().stream().map(p -> p.kind().id()).toList()));
     assertEquals(
@@ -156,8 +156,8 @@ class ProblemsTest {
   @CsvSource({"true, 2", "false, 0"})
   void shouldReportABrokenLinkOnlyBetweenNodesThatAnswer(boolean answers, int expected) {
     var problems = new Problems();
-    var first = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "");
-    var second = new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, answers, 1, "", "");
+    var first = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "", true, false);
+    var second = new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, answers, 1, "", "", answers, false);
 
     problems.checkRestarts(
         new ClusterStatus("c", 1, 1, List.of(first, second)),
@@ -178,8 +178,8 @@ class ProblemsTest {
   void shouldDistinguishAnUnreachableLeaderFromNone(
       Role role, boolean answers, String sender, String expected) {
     var problems = new Problems();
-    var first = new NodeStatus("n1", 1, 0, "a:1", role, answers, 1, "", "");
-    var second = new NodeStatus("n2", 2, 0, "a:2", Role.UNKNOWN, true, 1, "", "");
+    var first = new NodeStatus("n1", 1, 0, "a:1", role, answers, 1, "", "", answers, false);
+    var second = new NodeStatus("n2", 2, 0, "a:2", Role.UNKNOWN, true, 1, "", "", true, false);
     problems.checkNodes(new ClusterStatus("c", 1, 1, List.of(first, second)));
     problems.checkFindings(List.of(new NodeFinding("n2", NodeFinding.ACTIVE_LEADER, sender)));
 

@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.net.access.Permissions;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ class ApiServiceTest {
                   });
       System.setErr(new PrintStream(log, true, UTF_8));
       for (int i = 0; i < 1000; i++) {
-        service.handle(new Request("$JS.API.FAIL", Headers.NONE, Bytes.EMPTY), ignored);
+        service.handle(new Request("$JS.API.FAIL", Headers.NONE, Bytes.EMPTY, Permissions.ALL, "", "a local caller"), ignored);
       }
     } finally {
       System.setErr(before);

@@ -517,8 +517,7 @@ public interface Bucket {
    *
    * <p>This makes many requests, so the request timeout does not bound it. Cancelling the stage
    * stops it. After a failure some markers are gone, and the call can be repeated. It fails if the
-   * bucket is recreated or restored meanwhile. On NATS, and until all nodes are known to run 0.8.0
-   * or later, it can then remove new values.
+   * bucket is recreated or restored meanwhile. On NATS, it can then remove new values.
    *
    * @param olderThan the minimum age of a marker by this process's clock; zero selects all
    * @param progress receives the number of markers removed so far, on a callback thread

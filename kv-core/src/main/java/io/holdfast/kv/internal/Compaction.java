@@ -180,7 +180,7 @@ public final class Compaction {
   private UnavailableException replaced() {
     return new UnavailableException(
         ("bucket '%s' was deleted, recreated or restored during its compaction: compact it again."
-                + " On NATS, or if a node may run 0.7.0 or earlier, also check that the new values"
+                + " On NATS, also check that the new values"
                 + " of formerly deleted keys still exist")
             .formatted(bucket.name()));
   }

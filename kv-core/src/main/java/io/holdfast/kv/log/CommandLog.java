@@ -78,7 +78,7 @@ public interface CommandLog extends AutoCloseable {
 
   /**
    * Returns whether all nodes are known to read the commands of a format of this release, such as
-   * {@link Command.Compact#FORMAT}. The default suits a log without other nodes.
+   * {@link Command.KeepAlive#FORMAT}. The default suits a log without other nodes.
    */
   default boolean supportsFormat(int format) {
     return true;

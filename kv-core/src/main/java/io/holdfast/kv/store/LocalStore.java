@@ -75,7 +75,7 @@ public interface LocalStore extends KeyValueStore {
   /**
    * Checks whether the commands of a format may be submitted.
    *
-   * @param format a format of this release, such as {@link Command.Compact#FORMAT}
+   * @param format a format of this release, such as {@link Command.KeepAlive#FORMAT}
    * @return whether all nodes are known to read it
    */
   boolean supportsFormat(int format);

@@ -70,18 +70,6 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldCompactWithTheOldCommandUntilAllNodesAreUpgraded() throws InterruptedException {
-    log.addOldNode();
-    long incarnation = store.view().bucket("b").id().incarnation();
-    bucket.put("a", "1");
-    var purges = (Compaction.Store) bucket;
-
-    assertFailed(
-        NotFoundException.class, purges.purgeBelow("a", 2, incarnation - 1).toCompletableFuture());
-    assertEquals(1, purges.purgeBelow("a", 2, incarnation).toCompletableFuture().join());
-  }
-
-  @Test
   void shouldReportATimedOutWriteAsIndeterminate() {
     log.hold();
     CompletableFuture<Long> write = put("a", "1");

@@ -16,7 +16,6 @@ final class PausableLog implements CommandLog {
   private final CommandLog log;
   private final List<Runnable> held = new ArrayList<>();
   private boolean holding;
-  private boolean upgraded = true;
 
   PausableLog(CommandLog log) {
     this.log = log;
@@ -25,16 +24,6 @@ final class PausableLog implements CommandLog {
   /** Holds back all further replies. */
   void hold() {
     holding = true;
-  }
-
-  /** From now on a node cannot read the newest commands. */
-  void addOldNode() {
-    upgraded = false;
-  }
-
-  @Override
-  public boolean supportsFormat(int format) {
-    return upgraded;
   }
 
   /** Delivers the held replies, and stops holding. */
@@ -46,9 +35,6 @@ final class PausableLog implements CommandLog {
 
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
-    if (!upgraded && command instanceof Command.Compact) {
-      throw new AssertionError("a node cannot read " + command);
-    }
     return later(() -> log.submit(command));
   }
 

@@ -15,7 +15,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,16 +33,14 @@ class LatePurgeTest {
     void accept(Command command) throws InterruptedException;
   }
 
-  private long compact(boolean upgraded, BeforeSubmit step) throws InterruptedException {
+  private long compact(BeforeSubmit step) throws InterruptedException {
     local.createBucket(BucketConfig.of("b")).delete("a");
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           if (method.getName().equals("submit")) {
             step.accept((Command) arguments[0]);
           }
-          return method.getName().equals("supportsFormat")
-              ? upgraded
-              : method.invoke(local, arguments);
+          return method.invoke(local, arguments);
         };
     var served =
         (LocalStore)
@@ -67,17 +64,8 @@ class LatePurgeTest {
           local.createBucket(BucketConfig.of("b")).put("a", "new");
         };
 
-    assertThrows(UnavailableException.class, () -> compact(true, recreate));
+    assertThrows(UnavailableException.class, () -> compact(recreate));
 
     assertEquals(List.of("a"), local.bucket("b").keys().items());
-  }
-
-  @Test
-  void shouldSubmitTheOldCommandUntilAllNodesAreUpgraded() throws Exception {
-    var submitted = new CopyOnWriteArrayList<Command>();
-
-    assertEquals(1, compact(false, submitted::add));
-
-    assertEquals(new Command.PurgeEntries("b", "a", 2, 0), submitted.get(0));
   }
 }

@@ -300,29 +300,13 @@ public final class StreamApi {
     // A compaction names revisions, which a recreated or restored bucket gives to other entries.
     long incarnation = body.number("incarnation", 0);
     CompletionStage<Outcome> submitted =
-        incarnation == 0 ? store.submit(purge) : compact(name, incarnation, purge);
+        store.submit(incarnation == 0 ? purge : new Command.Compact(incarnation, purge));
     return submitted.thenApply(outcome -> {
       if (outcome instanceof Outcome.Refused refused) {
         throw RefusalMapper.ofBucket(refused.refusal());
       }
       return purged(outcome instanceof Outcome.Removed removed ? removed.count() : 0);
     });
-  }
-
-  private CompletionStage<Outcome> compact(
-      StreamName name, long incarnation, Command.PurgeEntries purge) {
-    if (store.supportsFormat(Command.Compact.FORMAT)) {
-      return store.submit(new Command.Compact(incarnation, purge));
-    }
-    // During an upgrade, the check cannot be atomic with the purge.
-    return reads
-        .bucket(name, bucket -> bucket.id().incarnation() == incarnation)
-        .thenCompose(same -> {
-          if (!same) {
-            throw ApiError.streamNotFound();
-          }
-          return store.submit(purge);
-        });
   }
 
   private static Map<String, Object> purged(long count) {

@@ -120,8 +120,7 @@ public final class QuotaManager implements QuotaControl {
   }
 
   private void upgradeReserve() throws InterruptedException {
-    if (!store.view().isReserveUpgraded()
-        && (cluster == null || Waiting.on(cluster.allSupport(Command.UpgradeReserve.FORMAT)))) {
+    if (!store.view().isReserveUpgraded()) {
       Waiting.on(submit(new Command.UpgradeReserve()));
     }
   }
@@ -158,7 +157,6 @@ public final class QuotaManager implements QuotaControl {
     return store.view().quotaSource() == QuotaSource.LEGACY;
   }
 
-  /** Succeeds only if every node can apply {@link Command.DefaultQuota}. */
   private CompletableFuture<Long> smallestHeap() {
     return cluster == null
         ? CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory())

@@ -113,10 +113,7 @@ public final class Cluster implements ClusterControl {
     return log.leads();
   }
 
-  /**
-   * Returns the smallest maximum heap of all members and voters. Fails if one is unreachable or
-   * runs the first release, so success also proves that all can read the current formats.
-   */
+  /** Returns the smallest maximum heap of all members and voters. Fails if one is unreachable. */
   public CompletableFuture<Long> smallestHeap() {
     CompletableFuture<Long> smallest =
         CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory());
@@ -126,21 +123,9 @@ public final class Cluster implements ClusterControl {
     return smallest;
   }
 
-  /** Returns whether all members and voters support a state format. Fails if one is unreachable. */
-  public CompletableFuture<Boolean> allSupport(int format) {
-    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
-    for (Member peer : peers()) {
-      all =
-          all.thenCombine(
-              peerClient.send(peer, new PeerQuestion.CheckFormat(format)),
-              (others, answer) -> others && answer instanceof Answer.Done);
-    }
-    return all;
-  }
-
   /**
    * Returns whether the last answer of every member and voter was that it reads a format of this
-   * release. Unlike {@link #allSupport}, this works while a node is down.
+   * release. This works while a node is down.
    */
   public boolean supports(int format) {
     return format <= PeerFormats.FORMAT ? formats.allUpgraded(peers()) : clocks.allReport(peers());
@@ -189,7 +174,7 @@ public final class Cluster implements ClusterControl {
           if (answer instanceof Answer.Heap heap) {
             return heap.bytes();
           }
-          throw new UnavailableException("node " + log.nameOf(peer) + " has not been upgraded");
+          throw new UnavailableException("node " + log.nameOf(peer) + " did not report its heap");
         });
   }
 

@@ -86,8 +86,7 @@ public final class ClusterDesk {
     return CompletableFuture.completedFuture(
         question instanceof PeerQuestion.GetHeap
             ? new Answer.Heap(Runtime.getRuntime().maxMemory())
-            : health(
-                question instanceof PeerQuestion.GetHealth ? log.diskSpeed() : DiskSpeed.UNKNOWN));
+            : health());
   }
 
   /** Updates the address of a peer that the leader may no longer be able to reach. */
@@ -114,10 +113,6 @@ public final class ClusterDesk {
   }
 
   Answer.Health health() {
-    return health(log.diskSpeed());
-  }
-
-  private Answer.Health health(DiskSpeed disk) {
     return new Answer.Health(
         log.term(),
         log.leads(),
@@ -127,7 +122,7 @@ public final class ClusterDesk {
         log.isReady(),
         release,
         clients,
-        disk);
+        log.diskSpeed());
   }
 
   CompletableFuture<Answer> transferLeadership(Member to) {

@@ -17,13 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** An earlier release logs each request that it rejects, so it is rarely asked again. */
-  private static final int OLD_REQUESTS = 300;
-
   private final ClusterLog log;
-
-  /** For members that run an earlier release, how many more times to use the old request. */
-  private final Map<Member, Integer> old = new ConcurrentHashMap<>();
 
   PeerClient(ClusterLog log) {
     this.log = log;
@@ -34,28 +28,10 @@ final class PeerClient {
     var response = new ConcurrentHashMap<Member, Answer.Health>();
     return CompletableFuture.allOf(
             members.stream()
-                .map(each -> askHealth(each).handle(collectInto(each, response)))
+                .map(each ->
+                    send(each, new PeerQuestion.GetHealth()).handle(collectInto(each, response)))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> response);
-  }
-
-  private CompletableFuture<Answer> askHealth(Member member) {
-    if (old.computeIfPresent(member, (key, left) -> left > 0 ? left - 1 : null) != null) {
-      return send(member, new PeerQuestion.HowAreYou())
-          .whenComplete((answer, failure) -> {
-            if (failure != null) {
-              old.remove(member); // It may be restarting for an upgrade.
-            }
-          });
-    }
-    return send(member, new PeerQuestion.GetHealth())
-        .thenCompose(answer -> {
-          if (answer instanceof Answer.Refused) {
-            old.put(member, OLD_REQUESTS);
-            return send(member, new PeerQuestion.HowAreYou());
-          }
-          return CompletableFuture.completedFuture(answer);
-        });
   }
 
   private static BiFunction<@Nullable Answer, Throwable, Boolean> collectInto(

@@ -17,16 +17,13 @@ public sealed interface PeerQuestion {
   /** The first byte, which distinguishes this from a forwarded batch. */
   int MARK = 0xC1;
 
-  /** Requests a health report without the disk's speed, which every release can answer and read. */
-  record HowAreYou() implements PeerQuestion {}
-
-  /** Requests a full health report. Earlier releases reject this request. */
+  /** Requests a health report. */
   record GetHealth() implements PeerQuestion {}
 
-  /** Requests the maximum heap size. Nodes of the first release reject this request. */
+  /** Requests the maximum heap size. */
   record GetHeap() implements PeerQuestion {}
 
-  /** Succeeds if the node supports a state format. Nodes without format 6 reject this request. */
+  /** Succeeds if the node supports a state format. */
   record CheckFormat(int format) implements PeerQuestion {}
 
   /** Requests the time on the node's clock. Nodes without format 9 reject this request. */
@@ -123,7 +120,6 @@ public sealed interface PeerQuestion {
       }
       case GetHealth _ -> out.u8(7);
       case GetClock _ -> out.u8(8);
-      default -> out.u8(1);
     }
     return out.toArray();
   }
@@ -139,13 +135,13 @@ public sealed interface PeerQuestion {
     int kind = in.u8();
     PeerQuestion question =
         switch (kind) {
-          case 1 -> new HowAreYou();
+          // Release 0.12.0 asks with kind 1 while it waits for a removal.
+          case 1, 7 -> new GetHealth();
           case 2 -> new LetLead(member(in));
           case 3 -> new MayJoin(member(in), in.fixed64());
           case 4 -> new HaveMoved(member(in), in.string(), in.unsignedInt());
           case 5 -> new GetHeap();
           case 6 -> new CheckFormat(in.unsignedInt());
-          case 7 -> new GetHealth();
           case 8 -> new GetClock();
           default -> throw in.unknown("kind", 1, kind, "1 to 8");
         };

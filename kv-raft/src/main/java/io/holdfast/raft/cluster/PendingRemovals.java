@@ -90,7 +90,7 @@ final class PendingRemovals {
     CompletableFuture<Answer> asked =
         leader.equals(log.self())
             ? CompletableFuture.completedFuture(handler.health())
-            : peerClient.send(leader, new PeerQuestion.HowAreYou());
+            : peerClient.send(leader, new PeerQuestion.GetHealth());
     var _ =
         asked.handle((answer, failure) -> {
           if (answer instanceof Answer.Health health && !health.voters().isEmpty()) {

@@ -36,7 +36,6 @@ class DiskLeaderTransferTest {
   private final List<Member> heirs = new ArrayList<>();
   private boolean full = true;
   private DiskSpeed ownSpeed = DiskSpeed.FAST;
-  private int rejectedRequests;
   private boolean stalled;
   private Set<Member> notified = Set.of();
 
@@ -119,15 +118,6 @@ class DiskLeaderTransferTest {
     assertEquals(Set.of(), notified);
   }
 
-  @Test
-  void shouldNotRepeatAHealthQueryThatAnOlderNodeRejects() {
-    slowLeader(DiskSpeed.FAST, DiskSpeed.UNKNOWN);
-
-    poll(3, 100);
-
-    assertEquals(1, rejectedRequests);
-  }
-
   private void slowLeader(DiskSpeed second, DiskSpeed third) {
     full = false;
     ownSpeed = DiskSpeed.SLOW;
@@ -139,7 +129,6 @@ class DiskLeaderTransferTest {
     speeds.putAll(Map.of(SECOND, second, THIRD, third));
   }
 
-  /** A leader whose followers run an earlier release unless their speed is known. */
   private final class Leader extends FakeLeaderLog {
     @Override
     public boolean hasRoom() {
@@ -157,11 +146,6 @@ class DiskLeaderTransferTest {
       DiskSpeed speed = speeds.getOrDefault(peer, DiskSpeed.UNKNOWN);
       Answer reply =
           new Answer.Health(1, false, Set.of(), Set.of(), applied, applied > 0, "test", "", speed);
-      if (speed == DiskSpeed.UNKNOWN
-          && PeerQuestion.read(request) instanceof PeerQuestion.GetHealth) {
-        rejectedRequests++;
-        reply = new Answer.Refused(true, "unknown kind");
-      }
       answer.answered(PeerQuestion.encode(reply));
     }
 

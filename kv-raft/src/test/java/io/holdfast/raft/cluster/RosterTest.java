@@ -94,11 +94,17 @@ class RosterTest {
   }
 
   @Test
+  void shouldReadTheHealthRequestThatThePreviousReleaseSendsDuringARemoval() {
+    byte[] request = {(byte) PeerQuestion.MARK, 1};
+
+    assertEquals(new PeerQuestion.GetHealth(), PeerQuestion.read(request));
+  }
+
+  @Test
   void shouldRoundTripPeerRequestsAndReplies() {
     var member = new Member(3, 2);
     for (PeerQuestion each :
         Set.of(
-            new PeerQuestion.HowAreYou(),
             new PeerQuestion.GetHealth(),
             new PeerQuestion.LetLead(member),
             new PeerQuestion.MayJoin(member, -7),

@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
     name = "compact",
     description = {
       "Remove the markers and history of deleted keys, which count against the quota.",
-      "Live keys are not changed. It is safe to stop this command and run it again.",
-      "Afterwards, a rollback to release 0.7.0 or earlier needs a backup and a restore."
+      "Live keys are not changed. It is safe to stop this command and run it again."
     })
 final class CompactCommand extends BucketCommand {
   private static final long REPORT_NANOS = Duration.ofSeconds(2).toNanos();

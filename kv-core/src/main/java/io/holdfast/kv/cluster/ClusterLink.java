@@ -34,10 +34,7 @@ public interface ClusterLink {
   /** Returns the membership controls. */
   ClusterControl control();
 
-  /**
-   * Sends a request, which fails within a few seconds if there is no response. The first release
-   * cannot handle it.
-   */
+  /** Sends a request, which fails within a few seconds if there is no response. */
   CompletableFuture<byte[]> send(String peer, byte[] request);
 
   /** Sets the handler of the other nodes' requests, which must not block. */

@@ -8,7 +8,7 @@ package io.holdfast.kv.watch;
 public enum QuotaSource {
   /**
    * The store follows the rules of the first release: no default, no reserve for locks and no
-   * surcharges. A cluster leaves this state once all its nodes have been upgraded.
+   * surcharges. A cluster leaves this state once all its nodes report their heaps.
    */
   LEGACY,
   /** The quota is derived from the smallest heap of any node. */

@@ -80,20 +80,13 @@ public final class Gate implements AutoCloseable {
   }
 
   /**
-   * Exchanges verified passwords with the other nodes while they are {@code upgraded}, until {@code
-   * timer} stops. Returns the link to use for all other requests.
+   * Exchanges verified passwords with the other nodes until {@code timer} stops. Returns the link
+   * to use for all other requests.
    */
   @Internal
-  public ClusterLink share(
-      ClusterLink link, ScheduledExecutorService timer, BooleanSupplier upgraded) {
+  public ClusterLink share(ClusterLink link, ScheduledExecutorService timer) {
     var sharing = new LoginSharing(link, verified, this::rules);
-    Runnable poll =
-        () -> {
-          if (upgraded.getAsBoolean()) {
-            sharing.poll();
-          }
-        };
-    var _ = timer.scheduleWithFixedDelay(poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(sharing::poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
     return sharing;
   }
 

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * and passes on all requests but its own. Thread-safe.
  */
 final class LoginSharing implements ClusterLink {
-  /** The first byte of a request, apart from those of the routes. Earlier releases reject it. */
+  /** The first byte of a request, apart from those of the routes. */
   private static final int KIND = 64;
 
   private static final int PAGE_ENTRIES = 1024;

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -69,11 +68,8 @@ public final class Routes {
     this.handler = handler;
   }
 
-  /**
-   * Starts routing, before the first client connects. Sends nothing until all nodes are {@code
-   * upgraded}.
-   */
-  public void start(BooleanSupplier upgraded) {
+  /** Starts routing, before the first client connects. */
+  public void start() {
     router.routes(this);
     link.serve(request ->
         CompletableFuture.completedFuture(request)
@@ -88,7 +84,7 @@ public final class Routes {
     var _ =
         loop.scheduleWithFixedDelay(
             () -> {
-              if (!stopped && upgraded.getAsBoolean()) {
+              if (!stopped) {
                 maintain();
               }
             },

@@ -5,7 +5,6 @@ import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.consumer.ClusterConsumers;
@@ -95,14 +94,7 @@ public final class JetStream implements AutoCloseable {
       @Nullable Path consumerFile,
       @Nullable ClusterLink link,
       String clusterName) {
-    // The leader replaces the legacy quota once every member runs this release.
-    var cluster =
-        new ClusterView(
-            link,
-            clusterName,
-            () ->
-                store.view().quotaSource() != QuotaSource.LEGACY
-                    || (link == null && maxReplicas.getAsInt() == 1));
+    var cluster = new ClusterView(link, clusterName);
     ConsumerCheckpointer checkpointer =
         consumerFile == null ? null : new ConsumerCheckpointer(new ConsumerFile(consumerFile));
     var consumers = new ConsumerRegistry(checkpointer, store::isIsolated);
@@ -179,9 +171,7 @@ public final class JetStream implements AutoCloseable {
     List<RequestService> services =
         List.of(
             new PublishService(
-                store,
-                new AtomicBatches(store, new StagedBatches(store::leaseNow, loops)),
-                cluster),
+                store, new AtomicBatches(store, new StagedBatches(store::leaseNow, loops))),
             new DirectGet(
                 reads, new DirectBatches(new MultiLastReader(store, scans), router, scans)),
             consumerRouter,

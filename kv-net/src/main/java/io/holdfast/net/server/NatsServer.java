@@ -7,7 +7,6 @@ import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
-import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
@@ -40,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -149,8 +147,6 @@ public final class NatsServer implements AutoCloseable {
       router.register(extension);
     }
     var gate = new Gate(options.access());
-    // The leader replaces the legacy quota once no member runs the first release.
-    BooleanSupplier upgraded = () -> store.view().quotaSource() != QuotaSource.LEGACY;
     var jetStream =
         JetStream.start(
             store,
@@ -158,7 +154,7 @@ public final class NatsServer implements AutoCloseable {
             loops,
             () -> Math.max(options.maxReplicas(), clusterSize.getAsInt()),
             options.consumers(),
-            link == null ? null : gate.share(link, loops.next(), upgraded),
+            link == null ? null : gate.share(link, loops.next()),
             options.clusterName());
     jetStream.services().forEach(router::register);
     ServerListener events =

@@ -52,9 +52,9 @@ class LoginSharingTest {
     try (var first = new Gate(rules);
         var second = new Gate(rules)) {
       assertInstanceOf(Verdict.Admitted.class, verdict(first, login));
-      first.share(new Node("a", 1), timer, () -> true).serve(CompletableFuture::completedFuture);
+      first.share(new Node("a", 1), timer).serve(CompletableFuture::completedFuture);
 
-      var _ = second.share(new Node("b", 1), timer, () -> true);
+      var _ = second.share(new Node("b", 1), timer);
       timer.submit(() -> {}).get(); // Runs after the first poll.
 
       assertInstanceOf(Verdict.Admitted.class, verdict(second, login));

@@ -7,10 +7,8 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.SubjectRules;
-import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.RawClient;
 import io.holdfast.net.server.ServerFixture;
-import io.holdfast.net.server.ServerOptions;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -134,21 +132,5 @@ class BucketAsStreamTest {
       assertEquals("403/20014", JsonResponse.parse(client.message().payload()).errorCodes());
     }
     assertEquals(3, served.store().bucket("B").status().entries());
-  }
-
-  @Test
-  void shouldRejectNewerFeaturesWhileAClusterMemberMayRunAnOldVersion() throws IOException {
-    try (var member =
-            NatsServer.start(ServerOptions.builder().port(0).build(), served.store(), () -> 3);
-        var client = new RawClient(member.address().getPort())) {
-      wire = WireClient.to(client);
-      assertEquals("503/10008", durable("").errorCodes());
-      assertEquals(
-          "503/10008", wire.publish("$KV.B.k", "v", "Holdfast-Import: 3/9/1").errorCodes());
-      assertEquals(
-          "503/10008",
-          wire.request("$JS.API.STREAM.UPDATE.KV_B", WireClient.bucketConfig("B", "'sealed':true"))
-              .errorCodes());
-    }
   }
 }

@@ -8,8 +8,6 @@ import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.cluster.RestartReport.Trust;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.extension.ClusterReply;
 import io.holdfast.net.extension.internal.FindingsJson;
@@ -36,21 +34,20 @@ public final class CredentialReports {
   /** The first byte of the request. Routes use 1 to 3, and shared logins 64. */
   private static final byte KIND = 65;
 
-  /** Asks for a restart report. A release before 0.6.0 ignores the second byte. */
+  /** Asks for a restart report. */
   private static final byte[] RESTART = {KIND, 1};
 
-  /** Asks for the findings. A release before 0.8.0 replies with its credentials. */
+  /** Asks for the findings. */
   private static final byte[] FINDINGS = {KIND, 2};
 
   private static final int TIMEOUT_SECONDS = 1;
 
-  /** Less than the link's own timeout, whose failure looks like that of a release before 0.4.0. */
+  /** Less than the link's own timeout, whose failure would hide that the node is late. */
   private static final int RESTART_TIMEOUT_MILLIS = 1_900;
 
   private record Serving(NatsServer server, String users) {}
 
   private final NodeCertificates certificates;
-  private final LocalStore store;
   private final RestartCheck restart;
   private final NodeFindings findings;
   private final @Nullable ClusterLink link;
@@ -60,7 +57,6 @@ public final class CredentialReports {
   public CredentialReports(
       String name,
       NodeCertificates certificates,
-      LocalStore store,
       @Nullable ClusterLink link,
       RestartCheck restart,
       NodeFindings findings) {
@@ -68,7 +64,6 @@ public final class CredentialReports {
     this.restart = restart;
     this.name = name;
     this.certificates = certificates;
-    this.store = store;
     this.link = link == null ? null : new Answering(link);
     if (this.link != null) {
       this.link.serve(
@@ -99,7 +94,7 @@ public final class CredentialReports {
           all.thenCombine(
               reply
                   .thenApply(read)
-                  .exceptionally(unreachableOrOlder -> List.of())
+                  .exceptionally(unreachable -> List.of())
                   .completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS),
               (some, more) -> merge(some, more, node));
     }
@@ -126,7 +121,7 @@ public final class CredentialReports {
               reply
                   .getValue()
                   .thenApply(RestartJson::read)
-                  .exceptionally(unreachableOrOlder -> List.of())
+                  .exceptionally(unreachable -> List.of())
                   .completeOnTimeout(List.of(late), RESTART_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS),
               (some, more) -> merge(some, more, RestartReport::node));
     }
@@ -135,8 +130,7 @@ public final class CredentialReports {
 
   private Map<String, CompletableFuture<JsonFields>> askPeers(byte[] request) {
     var replies = new HashMap<String, CompletableFuture<JsonFields>>();
-    // A legacy quota means that a member may run 0.1.0, so no peer is asked.
-    if (link != null && store.view().quotaSource() != QuotaSource.LEGACY) {
+    if (link != null) {
       for (String peer : link.peers()) {
         replies.put(
             peer, link.send(peer, request).thenApply(body -> JsonFields.parse(Bytes.wrap(body))));

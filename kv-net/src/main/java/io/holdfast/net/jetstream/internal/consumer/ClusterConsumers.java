@@ -57,7 +57,7 @@ public final class ClusterConsumers implements Routes.Handler {
       requests = router;
       routes = started;
       local.onChange(consumer -> started.claimChanged(claim(consumer)));
-      started.start(cluster::isUpgraded);
+      started.start();
     }
   }
 
@@ -71,7 +71,7 @@ public final class ClusterConsumers implements Routes.Handler {
       return here && cluster.isLeader() ? null : cluster.leader();
     }
     Routes others = routes;
-    if (here || others == null || !cluster.isUpgraded()) {
+    if (here || others == null) {
       return null;
     }
     return others

@@ -164,7 +164,6 @@ public final class DurableConsumers {
    */
   CompletionStage<Void> put(
       BucketView bucket, ConsumerConfig wanted, String action, LongSupplier position) {
-    cluster.requireUpgraded("a durable consumer");
     if (wanted.echo().json().length() > MAX_CONFIG_BYTES) {
       throw ApiError.consumerRefused(
           "the configuration of a durable consumer is limited to 16 KiB");

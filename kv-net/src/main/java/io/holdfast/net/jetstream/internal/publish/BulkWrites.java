@@ -12,7 +12,6 @@ import io.holdfast.net.access.internal.Authorship;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
-import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.PublishHeaders;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.protocol.Subjects;
@@ -25,7 +24,7 @@ import java.util.regex.Pattern;
  * Handles the publishes that affect more than their own key: wildcard purges and imports.
  * Thread-safe.
  */
-record BulkWrites(LocalStore store, ClusterView cluster) {
+record BulkWrites(LocalStore store) {
   /**
    * The header {@code <last revision>/<revision>[/<created>]}. Without a time, only the revision
    * advances.
@@ -72,7 +71,6 @@ record BulkWrites(LocalStore store, ClusterView cluster) {
         request,
         request.permissions().mayPublish("$JS.API.STREAM.UPDATE." + name.stream()),
         "an import needs permission to manage the bucket");
-    cluster.requireUpgraded("an import");
     Matcher parts = IMPORT_FORM.matcher(headers.required(IMPORT));
     if (!parts.matches()
         || !write.conditions().isEmpty()

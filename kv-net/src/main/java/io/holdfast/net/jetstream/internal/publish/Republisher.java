@@ -31,7 +31,7 @@ public final class Republisher implements RepublishListener {
   private @Nullable SubjectTransform transform;
 
   public Republisher(Router router, ClusterView cluster) {
-    this.servesQueues = () -> cluster.isLeader() || !cluster.isUpgraded();
+    this.servesQueues = cluster::isLeader;
     this.router = router;
   }
 

@@ -147,9 +147,6 @@ public final class StreamApi {
     int granted = existing == null ? 1 : existing.config().replicas();
     BucketConfig config =
         StreamConfig.read(name, body, Math.max(granted, maxReplicas.getAsInt()), cluster);
-    if (BucketMode.of(config) != BucketMode.NORMAL) {
-      cluster.requireUpgraded("a mirror or sealed bucket");
-    }
     SourceConfig.refuseCycle(store.view(), config);
     return config;
   }

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +26,14 @@ public final class ClusterView {
 
   private final @Nullable ClusterLink link;
   private final String name;
-  private final BooleanSupplier upgraded;
   private final Replica unknown = new Replica(false, 0, System.nanoTime());
   private volatile Map<String, Replica> replicas = Map.of();
   private volatile long previousIndex;
 
   /** Creates the view; {@code link} is null for a standalone server. */
-  public ClusterView(@Nullable ClusterLink link, String name, BooleanSupplier upgraded) {
+  public ClusterView(@Nullable ClusterLink link, String name) {
     this.link = link;
     this.name = name;
-    this.upgraded = upgraded;
   }
 
   public @Nullable ClusterLink link() {
@@ -53,24 +50,6 @@ public final class ClusterView {
 
   public boolean isLeader() {
     return self().equals(leader());
-  }
-
-  /**
-   * Returns whether no member runs the first release, which lacks routes and the newer commands.
-   */
-  public boolean isUpgraded() {
-    return upgraded.getAsBoolean();
-  }
-
-  /** Rejects a request for {@code feature} unless every member can apply it. */
-  public void requireUpgraded(String feature) {
-    if (!isUpgraded()) {
-      throw new ApiError(
-          503,
-          ApiError.TEMPORARILY_UNAVAILABLE,
-          feature
-              + " requires that every node runs this release: finish the upgrade, or retry if the cluster has just started");
-    }
   }
 
   /**

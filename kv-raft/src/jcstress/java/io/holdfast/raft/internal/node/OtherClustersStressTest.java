@@ -25,9 +25,8 @@ public class OtherClustersStressTest {
   }
 
   @Actor
-  public void hello() {
-    others.dialledBy("old");
-    others.rejectedByUnknown();
+  public void rejection() {
+    others.met("n3");
   }
 
   @Arbiter

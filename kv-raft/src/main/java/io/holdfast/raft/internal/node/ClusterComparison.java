@@ -49,7 +49,6 @@ public final class ClusterComparison {
     if (ours.isEmpty() || theirs.isEmpty() || ours.equals(theirs)) {
       return null;
     }
-    others.dialledBy(theirs);
     return ("the peer belongs to cluster %s and this node to %s: check the addresses and data"
             + " directories of both, and delete neither before you know which cluster has the current data")
         .formatted(theirs, ours);
@@ -69,9 +68,7 @@ public final class ClusterComparison {
 
   public void rejectedBy(String details) {
     PeerView theirs = PeerView.parse(details);
-    if (theirs == null) {
-      others.rejectedByUnknown();
-    } else {
+    if (theirs != null) {
       met(theirs);
     }
   }

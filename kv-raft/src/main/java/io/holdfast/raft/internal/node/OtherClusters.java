@@ -16,8 +16,6 @@ final class OtherClusters {
 
   private final Clock clock;
   private final Map<String, Long> contacts = new TreeMap<>();
-  private String lastCaller = "";
-  private long lastCall;
 
   OtherClusters(Clock clock) {
     this.clock = clock;
@@ -27,22 +25,6 @@ final class OtherClusters {
     expire();
     if (contacts.size() < MAX_ENTRIES || contacts.containsKey(node)) {
       contacts.put(node, clock.nanos());
-    }
-  }
-
-  /** Records another cluster's hello. Alone, it may only mean that an address has been reused. */
-  synchronized void dialledBy(String cluster) {
-    lastCaller = cluster;
-    lastCall = clock.nanos();
-  }
-
-  /** A release before 0.8.0 does not describe itself, but its hellos name its cluster. */
-  synchronized void rejectedByUnknown() {
-    if (!lastCaller.isEmpty()) {
-      expire();
-      if (contacts.size() < MAX_ENTRIES) {
-        contacts.put("a node of cluster " + lastCaller, lastCall);
-      }
     }
   }
 

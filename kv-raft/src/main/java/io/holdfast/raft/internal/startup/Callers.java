@@ -60,9 +60,7 @@ final class Callers implements Belonging {
     return expecting;
   }
 
-  /**
-   * Returns what the callers have sent after their rejection. Releases before 0.8.0 send nothing.
-   */
+  /** Returns what the callers have sent after their rejection. */
   List<PeerView> views() {
     return List.copyOf(views);
   }

@@ -14,7 +14,7 @@ public record Introduction(String node, String cluster, String details) {
   /** The start of the inquiry. The sender's own details may follow. */
   public static final String QUESTION = "identify\n";
 
-  /** Returns null for the empty response of silence or of a release before 0.8.0. */
+  /** Returns null for the empty response of silence. */
   public static @Nullable Introduction parse(String text) {
     String[] parts = text.split("\n", 3);
     return parts.length < 3 ? null : new Introduction(parts[0], parts[1], parts[2]);

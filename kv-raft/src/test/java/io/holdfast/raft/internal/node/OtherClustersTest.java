@@ -21,20 +21,4 @@ class OtherClustersTest {
     time.advance(Duration.ofSeconds(1));
     assertEquals(List.of(), others.recent());
   }
-
-  /**
-   * A rejection by such a node names no cluster, so it is attributed to the last cluster that
-   * dialled before it. The report expires 10 s after that call, whatever rejections follow.
-   */
-  @Test
-  void shouldReportAnEarlierReleaseOnlyWhileBothSidesDial() {
-    others.rejectedByUnknown();
-    others.dialledBy("old");
-    assertEquals(List.of(), others.recent());
-    others.rejectedByUnknown();
-    assertEquals(List.of("a node of cluster old"), others.recent());
-    time.advance(Duration.ofSeconds(10));
-    others.rejectedByUnknown();
-    assertEquals(List.of(), others.recent());
-  }
 }

@@ -121,7 +121,7 @@ public final class StatusCommand implements Callable<Integer> {
       problems.checkRestarts(status, Waiting.on(cluster.restartReports()));
       problems.checkFindings(Waiting.on(findings));
       return true;
-    } catch (NotFoundException olderStandalone) {
+    } catch (NotFoundException unreported) {
       return true;
     } catch (UnauthorisedException denied) {
       problems.skip("nodes: they need 'monitor: true'");
@@ -134,7 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
     try {
       problems.checkCredentials(Waiting.on(cluster.credentials()), Instant.now());
     } catch (NotFoundException | UnauthorisedException unreported) {
-      // An older server, or the same missing right as for the nodes.
+      // Not a Holdfast node, or the same missing right as for the nodes.
     }
   }
 

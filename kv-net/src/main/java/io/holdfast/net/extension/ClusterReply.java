@@ -91,11 +91,8 @@ public final class ClusterReply {
                             row.text("user", each.getKey()).number("clients", each.getValue()))));
   }
 
-  /** Decodes the nodes' credentials. An earlier release replies without them. */
+  /** Decodes the nodes' credentials. */
   public static List<NodeCredentials> credentials(JsonFields fields) {
-    if (!fields.has("credentials")) {
-      return List.of();
-    }
     return fields.objects("credentials").stream()
         .map(node ->
             new NodeCredentials(

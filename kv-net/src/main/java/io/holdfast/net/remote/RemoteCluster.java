@@ -127,7 +127,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
   }
 
-  /** {@return the credentials of the nodes that respond and run a version that reports them} */
+  /** {@return the credentials of the nodes that respond} */
   @Internal
   public CompletableFuture<List<NodeCredentials>> credentials() {
     var message =
@@ -136,7 +136,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return make(Call.read("check the certificates", message)).thenApply(ClusterReply::credentials);
   }
 
-  /** {@return the links and files of the nodes that respond and run a version that reports them} */
+  /** {@return the links and files of the nodes that respond} */
   @Internal
   public CompletableFuture<List<RestartReport>> restartReports() {
     var message =
@@ -152,14 +152,13 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     return StoreSurvey.conflicts(settings);
   }
 
-  /** {@return the findings of the nodes that respond and run a version that reports them} */
+  /** {@return the findings of the nodes that respond} */
   @Internal
   public CompletableFuture<List<NodeFinding>> findings() {
-    // An earlier standalone server responds only to a flag that it knows.
     var message =
         new Outgoing(
             ClusterVerb.STATUS.subject(),
-            body(fields -> fields.flag(FindingsJson.FIELD, true).flag("credentials", true)));
+            body(fields -> fields.flag(FindingsJson.FIELD, true)));
     return make(Call.read("collect the nodes' findings", message)).thenApply(FindingsJson::read);
   }
 

@@ -21,12 +21,9 @@ public final class FindingsJson {
     out.text("node", finding.node()).text("kind", finding.kind()).text("text", finding.text());
   }
 
-  /** Returns none for the reply of a release before 0.8.0. */
   public static List<NodeFinding> read(JsonFields fields) {
-    return fields.has(FIELD)
-        ? fields.objects(FIELD).stream()
-            .map(each -> new NodeFinding(each.text("node"), each.text("kind"), each.text("text")))
-            .toList()
-        : List.of();
+    return fields.objects(FIELD).stream()
+        .map(each -> new NodeFinding(each.text("node"), each.text("kind"), each.text("text")))
+        .toList();
   }
 }

@@ -10,10 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * The fields that turn a {@code LIST} into a range read. A server that does not know them returns
- * every matching entry, and the client computes the same result from those.
- */
+/** The fields that turn a {@code LIST} into a range read. */
 public final class RangeJson {
   private RangeJson() {}
 
@@ -70,9 +67,6 @@ public final class RangeJson {
   /** Computes the results from a reply and its entries. */
   public static Listing<RangeResult> results(
       JsonFields reply, Listing<Entry> entries, List<KeyRange> ranges) {
-    if (!reply.has("ranges")) {
-      return RangeResult.selectAll(ranges, entries);
-    }
     List<JsonFields> counts = reply.objects("ranges");
     if (counts.size() != ranges.size()) {
       throw reply.wrong("ranges", "one object for each range of the request");

@@ -28,11 +28,7 @@ public final class RestartJson {
         .texts("next_cas", report.next().authorities());
   }
 
-  /** Returns no report for the reply of a release before 0.6.0. */
   public static List<RestartReport> read(JsonFields fields) {
-    if (!fields.has(FIELD)) {
-      return List.of();
-    }
     return fields.objects(FIELD).stream()
         .map(node ->
             new RestartReport(

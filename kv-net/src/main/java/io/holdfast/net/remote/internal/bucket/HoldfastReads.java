@@ -110,7 +110,6 @@ public final class HoldfastReads implements Reads {
   public CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
     var message =
         new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), ListRequest.toDigestBody(filters));
-    SeenRevisions seen = transport.seen();
     return requester
         .send(
             Call.read(
@@ -120,11 +119,8 @@ public final class HoldfastReads implements Reads {
             return consumers.list(bucket, filters, false).thenApply(ListingDigest::of);
           }
           JsonFields fields = StreamClient.result(reply, bucket);
-          // A server that does not know the field lists the entries.
           return CompletableFuture.completedFuture(
-              fields.has("digest")
-                  ? new ListingDigest(fields.number("digest"), fields.number("revision"))
-                  : ListingDigest.of(listing(fields, bucket, seen)));
+              new ListingDigest(fields.number("digest"), fields.number("revision")));
         });
   }
 

@@ -10,12 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
-import io.holdfast.kv.Ttl;
-import io.holdfast.locks.internal.protocol.LockRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,31 +122,6 @@ class SeveralPermitsTest {
     assertEquals(
         admitted,
         world.get(world.bucket().commitAsync(earlier)) instanceof Transaction.Result.Committed);
-  }
-
-  /** An earlier release evicts only the key that it was given. */
-  @ParameterizedTest
-  @CsvSource({"0, true", "0, false", "2, true", "2, false"})
-  void shouldFreeTheRemainingPermitsAfterAnOlderClientEvictsOne(int permit, boolean releases) {
-    Hold hold = request(alice, 3).join();
-    Entry evicted = held().get(permit);
-    world.get(
-        world
-            .bucket()
-            .commitAsync(
-                Transaction.always()
-                    .then(LockRecord.of(evicted).notice("operator"))
-                    .then(new Operation.Purge(evicted.key(), Headers.NONE, Ttl.of(LONG)))
-                    .build()));
-
-    if (releases) {
-      world.get(hold.releaseAsync());
-    } else {
-      world.time.advance(LockWorld.TTL);
-    }
-
-    assertFalse(hold.held());
-    assertEquals(4, available());
   }
 
   @ParameterizedTest

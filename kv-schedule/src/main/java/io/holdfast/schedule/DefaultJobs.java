@@ -287,7 +287,7 @@ final class DefaultJobs implements Jobs, LocalJobs {
     }
     var _ =
         openBucket()
-            .thenCompose(Successors::respectDrainLocks)
+            .thenCompose(Successors::exist)
             .whenComplete((ready, error) -> {
               if (error == null && ready) {
                 var unusedResignation = resign();

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.election.Elections;
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
@@ -160,24 +158,6 @@ class LongRunTest {
     assertEquals("b", polls.get(polls.size() - 1).by());
     assertEquals(1, reports.size());
     assertFalse(drained.isDone());
-  }
-
-  @Test
-  void shouldKeepLeadershipDuringADrainIfTheSuccessorIsAnOlderVersion() {
-    var old = start("a", report(true));
-    var earlier =
-        Elections.on(store, options("b").bucket(Jobs.BUCKET))
-            .election("jobs")
-            .campaignAsync(Bytes.EMPTY);
-    pass(10);
-
-    var drained = old.drainAsync(Duration.ofMinutes(5));
-    pass(60);
-    assertFalse(earlier.isDone());
-
-    work.get(0).ended().complete(null);
-    assertTrue(get(drained));
-    assertTrue(get(earlier).isLeader());
   }
 
   @Test

@@ -6,23 +6,17 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Decides whether a draining leader may resign while runs are active. Earlier versions ignore drain
- * locks and would start those jobs again, so candidates declare that they respect them.
- */
+/** Decides whether a draining leader may resign while runs are active. */
 public final class Successors {
-  /** The value that this version campaigns with. Earlier versions use an empty one. */
+  /** The value to campaign with. A draining leader of 0.12.0 waits for one that is not empty. */
   public static final Bytes RESPECTS_DRAIN_LOCKS = Bytes.utf8("respects-drain-locks");
 
   private Successors() {}
 
-  /** Reads whether there are waiting candidates and all of them respect drain locks. */
-  public static CompletionStage<Boolean> respectDrainLocks(Bucket bucket) {
+  /** Reads whether a candidate is waiting. */
+  public static CompletionStage<Boolean> exist(Bucket bucket) {
     return bucket
         .entriesAsync(LockKeys.of(JobReport.ELECTION).tickets())
-        .thenApply(tickets ->
-            !tickets.items().isEmpty()
-                && tickets.items().stream()
-                    .noneMatch(ticket -> ticket.value().equals(Bytes.EMPTY)));
+        .thenApply(tickets -> !tickets.items().isEmpty());
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.config.internal.naming.HiddenWrites;
 import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.config.internal.naming.RelatedEntries;
 import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
@@ -194,7 +195,7 @@ public final class ConfigEdit {
         .snapshotAsync()
         .thenApply(now -> {
           edit.checkNotHidden(now.keys());
-          return ConfigDiff.between(now, now.after(edit.operations.values()));
+          return ConfigDiff.between(now, Snapshots.after(now, edit.operations.values()));
         });
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.config.internal.snapshot;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Operation;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +22,15 @@ public final class Snapshots {
 
   public static ConfigSnapshot create(
       long revision, Map<String, StoredValue> items, StoredOrder order, long staged) {
-    return SnapshotAccess.get().create(revision, SharedMap.copyOf(items), order, staged);
+    return new SharedSnapshot(revision, SharedMap.copyOf(items), order, staged);
   }
 
   public static SharedMap<StoredValue> items(ConfigSnapshot snapshot) {
-    return SnapshotAccess.get().items(snapshot);
+    return ((SharedSnapshot) snapshot).items;
   }
 
   public static StoredOrder order(ConfigSnapshot snapshot) {
-    return SnapshotAccess.get().order(snapshot);
+    return ((SharedSnapshot) snapshot).order;
   }
 
   /** Returns the keys that have a position, in order. Some may have no value. */
@@ -66,5 +67,18 @@ public final class Snapshots {
   public static ConfigSnapshot without(ConfigSnapshot snapshot, String key) {
     SharedMap<StoredValue> others = items(snapshot).with(Map.of(key, Optional.empty()));
     return create(snapshot.revision(), others, order(snapshot), 0);
+  }
+
+  /** Returns a snapshot with {@code operations} applied. */
+  public static ConfigSnapshot after(ConfigSnapshot snapshot, Collection<Operation> operations) {
+    var then = new TreeMap<>(items(snapshot));
+    for (Operation operation : operations) {
+      if (operation instanceof Operation.Put put) {
+        then.put(put.key(), new StoredValue(snapshot.revision(), put.value()));
+      } else if (operation instanceof Operation.Delete delete) {
+        then.remove(delete.key());
+      }
+    }
+    return create(snapshot.revision(), then);
   }
 }

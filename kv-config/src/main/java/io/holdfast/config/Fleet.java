@@ -3,12 +3,9 @@ package io.holdfast.config;
 import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Waiting;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -64,24 +61,8 @@ public record Fleet(long revision, List<InstanceReport> instances) {
         .bucketAsync(bucket)
         .thenCompose(Bucket::statusAsync)
         .thenCompose(status ->
-            store
-                .bucketAsync(InstanceReports.bucketName(bucket))
-                .thenCompose(Bucket::entriesAsync)
-                .thenApply(Listing::items)
-                .exceptionallyCompose(Fleet::emptyIfNotFound)
-                .thenApply(entries ->
-                    new Fleet(
-                        status.lastRevision(),
-                        entries.stream()
-                            .map(InstanceReports::read)
-                            .sorted(Comparator.comparing(each -> each.instance().name()))
-                            .toList())));
-  }
-
-  private static <T> CompletionStage<List<T>> emptyIfNotFound(Throwable failure) {
-    return Waiting.causeOf(failure) instanceof NotFoundException
-        ? CompletableFuture.completedFuture(List.of())
-        : CompletableFuture.failedFuture(failure);
+            InstanceReports.readAll(store, bucket)
+                .thenApply(reports -> new Fleet(status.lastRevision(), reports)));
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.holdfast.config;
 
-import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.snapshot.Snapshots;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +58,7 @@ public record StagedChange(
    * @return the differences that promoting this change would make
    */
   public ConfigDiff changes(ConfigSnapshot now) {
-    return ConfigDiff.between(now, StagedChanges.apply(this, now, key -> true));
+    return ConfigDiff.between(now, Snapshots.staged(now, revision, values, key -> true));
   }
 
   @Override

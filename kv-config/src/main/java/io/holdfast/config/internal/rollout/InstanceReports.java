@@ -13,12 +13,17 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.SettingsLayout;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Encodes an {@link InstanceReport} and opens the bucket that stores the reports. */
@@ -48,6 +53,26 @@ public final class InstanceReports {
             .description("what the instances say that follow " + bucket)
             .ttl(TTL)
             .build());
+  }
+
+  /** Reads the reports of a configuration bucket, sorted by instance name. */
+  public static CompletionStage<List<InstanceReport>> readAll(KeyValueStore store, String bucket) {
+    return store
+        .bucketAsync(bucketName(bucket))
+        .thenCompose(Bucket::entriesAsync)
+        .thenApply(Listing::items)
+        .exceptionallyCompose(InstanceReports::emptyIfNotFound)
+        .thenApply(entries ->
+            entries.stream()
+                .map(InstanceReports::read)
+                .sorted(Comparator.comparing(each -> each.instance().name()))
+                .toList());
+  }
+
+  private static <T> CompletionStage<List<T>> emptyIfNotFound(Throwable failure) {
+    return Waiting.causeOf(failure) instanceof NotFoundException
+        ? CompletableFuture.completedFuture(List.of())
+        : CompletableFuture.failedFuture(failure);
   }
 
   /** Builds the report for a view and its bound values. */

@@ -1,12 +1,9 @@
 package io.holdfast.config.internal.rollout;
 
 import io.holdfast.config.Audience;
-import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.PropertiesText;
 import io.holdfast.config.StagedChange;
-import io.holdfast.config.internal.snapshot.Snapshots;
-import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
@@ -15,14 +12,12 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.MessageHeader;
 import io.holdfast.kv.internal.SettingsLayout;
-import java.util.HashMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
-/** Encodes, applies and withdraws a {@link StagedChange}. */
+/** Encodes and withdraws a {@link StagedChange}. */
 public final class StagedChanges {
   /** The reserved key that stores the staged change. */
   public static final String KEY = SettingsLayout.STAGED_KEY;
@@ -87,24 +82,6 @@ public final class StagedChanges {
       fields.put(WITHDRAWN, change.withdrawn());
     }
     return Bytes.utf8(PropertiesText.write(fields));
-  }
-
-  /** Returns {@code stored} with the change applied to the keys that {@code followed} accepts. */
-  public static ConfigSnapshot apply(
-      StagedChange change, ConfigSnapshot stored, Predicate<String> followed) {
-    var items = new HashMap<String, Optional<StoredValue>>();
-    change
-        .values()
-        .forEach((key, value) -> {
-          if (followed.test(key)) {
-            items.put(key, value.map(text -> new StoredValue(change.revision(), Bytes.utf8(text))));
-          }
-        });
-    return Snapshots.create(
-        stored.revision(),
-        Snapshots.items(stored).with(items),
-        Snapshots.order(stored),
-        change.revision());
   }
 
   /** Withdraws the staged change if too many instances of {@code fleet} reject it. */

@@ -57,7 +57,7 @@ public final class StagedOverlay {
       change = read(staged);
     }
     return change != null && change.withdrawn().isEmpty() && change.audience().includes(instance)
-        ? StagedChanges.apply(change, plain, followed::matches)
+        ? Snapshots.staged(plain, change.revision(), change.values(), followed::matches)
         : plain;
   }
 

@@ -2,13 +2,16 @@ package io.holdfast.config.internal.snapshot;
 
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.internal.naming.KeyOrder;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Operation;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Creates and transforms snapshots, including the per-key revisions that the API hides. */
 public final class Snapshots {
@@ -80,5 +83,25 @@ public final class Snapshots {
       }
     }
     return create(snapshot.revision(), then);
+  }
+
+  /**
+   * Returns {@code stored} with the values of a staged change, for the keys that {@code followed}
+   * accepts.
+   *
+   * @param revision the revision at which the change was staged
+   */
+  public static ConfigSnapshot staged(
+      ConfigSnapshot stored,
+      long revision,
+      Map<String, Optional<String>> values,
+      Predicate<String> followed) {
+    var changed = new HashMap<String, Optional<StoredValue>>();
+    values.forEach((key, value) -> {
+      if (followed.test(key)) {
+        changed.put(key, value.map(text -> new StoredValue(revision, Bytes.utf8(text))));
+      }
+    });
+    return create(stored.revision(), items(stored).with(changed), order(stored), revision);
   }
 }

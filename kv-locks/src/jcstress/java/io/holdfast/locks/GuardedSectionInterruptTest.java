@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.internal.client.LockClient;
 import io.holdfast.locks.internal.mutex.GuardedSection;
 import io.holdfast.testkit.CallingThreads;
 import java.time.Duration;

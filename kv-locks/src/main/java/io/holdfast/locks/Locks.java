@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.locks.internal.client.LockClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.locks.internal.client.LockClient;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.locks.internal.client.LockClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -10,6 +10,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.locks.LockStatus.Grip;
+import io.holdfast.locks.internal.client.LockClient;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.internal.client.LockClient;
 import io.holdfast.locks.internal.mutex.GuardedSection;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,8 @@
-package io.holdfast.locks;
+package io.holdfast.locks.internal.client;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.hold.KeptLocks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

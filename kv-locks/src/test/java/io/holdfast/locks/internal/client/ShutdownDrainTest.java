@@ -1,4 +1,4 @@
-package io.holdfast.locks;
+package io.holdfast.locks.internal.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.CallingThreads;
 import java.time.Duration;
 import java.util.SplittableRandom;

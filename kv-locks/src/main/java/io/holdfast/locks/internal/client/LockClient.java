@@ -1,4 +1,4 @@
-package io.holdfast.locks;
+package io.holdfast.locks.internal.client;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
@@ -6,6 +6,22 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.locks.CyclicBarrier;
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.HolderObserver;
+import io.holdfast.locks.Latch;
+import io.holdfast.locks.LeaseStatus;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.MultiLock;
+import io.holdfast.locks.Mutex;
+import io.holdfast.locks.Observation;
+import io.holdfast.locks.ReadWriteLock;
+import io.holdfast.locks.Semaphore;
+import io.holdfast.locks.WaitChain;
 import io.holdfast.locks.internal.barrier.CountedLatch;
 import io.holdfast.locks.internal.barrier.LeasedBarrier;
 import io.holdfast.locks.internal.barrier.NamedBarrier;
@@ -41,7 +57,7 @@ import java.util.stream.Stream;
  * Creates the lock recipes of one client, which {@link ClientShutdown} closes. Mutable state is
  * confined to the session's mailbox.
  */
-final class LockClient implements Locks, ClosingClient {
+public final class LockClient implements Locks, ClosingClient {
   private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
@@ -54,7 +70,7 @@ final class LockClient implements Locks, ClosingClient {
    *
    * @param afterClose releases resources that the client owns
    */
-  LockClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
+  public LockClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
     this.session = new Session(store, options);
     this.holds = new HoldRegistry(session);
     this.shutdown = new ClientShutdown(holds, this::closeObservations, afterClose);
@@ -71,7 +87,7 @@ final class LockClient implements Locks, ClosingClient {
     observations.forEach(HolderWatch::forgetReported);
   }
 
-  Session session() {
+  public Session session() {
     return session;
   }
 

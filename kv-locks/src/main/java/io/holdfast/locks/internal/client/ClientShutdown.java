@@ -1,10 +1,12 @@
-package io.holdfast.locks;
+package io.holdfast.locks.internal.client;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;

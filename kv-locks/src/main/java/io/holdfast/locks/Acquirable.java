@@ -1,7 +1,6 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.Waiting;
-import io.holdfast.locks.internal.hold.AsyncSection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,10 +99,8 @@ public interface Acquirable {
    *     #acquire} if no hold is granted, and with {@link LockLostException} if the hold was lost
    *     before the stage completed.
    */
-  default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
-      Duration timeout, Function<? super Hold, ? extends CompletionStage<T>> task) {
-    return AsyncSection.<Hold, T>run(() -> acquireAsync(timeout), task);
-  }
+  <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super Hold, ? extends CompletionStage<T>> task);
 
   /**
    * Reads the holders and waiters at one revision.

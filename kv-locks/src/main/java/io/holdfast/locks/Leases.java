@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.internal.lease.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ import java.util.function.UnaryOperator;
  */
 public interface Leases extends AutoCloseable {
   /** The default bucket name. */
-  String BUCKET = "leases";
+  String BUCKET = LockLayout.LEASES_BUCKET;
 
   /**
    * Creates a client with default options and its own scheduler.

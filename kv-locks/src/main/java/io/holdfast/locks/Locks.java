@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.internal.client.LockClient;
+import io.holdfast.locks.internal.flow.WaitLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,16 +46,16 @@ public interface Locks extends AutoCloseable {
    * The maximum number of waiters for one lock, across all clients. Further callers fail with
    * {@link io.holdfast.kv.OverloadedException}.
    */
-  int MAX_WAITERS = 50_000;
+  int MAX_WAITERS = WaitLimits.MAX_WAITERS;
 
   /**
    * The maximum number of waiting calls of one client, across all locks. Further callers fail with
    * {@link io.holdfast.kv.OverloadedException}.
    */
-  int MAX_PENDING_CALLS = 100_000;
+  int MAX_PENDING_CALLS = WaitLimits.MAX_PENDING_CALLS;
 
   /** The default bucket name. */
-  String BUCKET = "locks";
+  String BUCKET = LockLayout.LOCKS_BUCKET;
 
   /**
    * Creates a client with default options and its own scheduler.

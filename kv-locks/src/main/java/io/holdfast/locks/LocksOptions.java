@@ -3,11 +3,11 @@ package io.holdfast.locks;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.internal.Durations;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.locks.internal.session.CallerContext;
-import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SynchronizedRandom;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocksOptions {
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
+
+  /** Effectively infinite, but it still fits in a {@code long} of nanoseconds. */
+  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(36_500);
 
   private final Scheduler scheduler;
   private final Values values;
@@ -136,7 +139,7 @@ public final class LocksOptions {
       throw new InvalidArgumentException(
           "close timeout must not be negative, got " + DurationText.of(longest));
     }
-    return with(copy -> copy.closeTimeout = Session.clamp(longest));
+    return with(copy -> copy.closeTimeout = Durations.min(longest, LONGEST_TIMEOUT));
   }
 
   /**
@@ -171,7 +174,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions context(UnaryOperator<Runnable> wrapper) {
-    return with(copy -> copy.context = new CallerContext(Objects.requireNonNull(wrapper)));
+    return with(copy -> copy.context = Objects.requireNonNull(wrapper));
   }
 
   /**
@@ -239,7 +242,7 @@ public final class LocksOptions {
 
   /** {@return the bucket name} */
   public String bucket() {
-    return values.bucket == null ? Locks.BUCKET : values.bucket;
+    return values.bucket == null ? LockLayout.LOCKS_BUCKET : values.bucket;
   }
 
   /** {@return the owner label} */
@@ -279,7 +282,7 @@ public final class LocksOptions {
 
   /** {@return the wrapper that propagates the caller's context} */
   public UnaryOperator<Runnable> contextWrapper() {
-    return values.context.wrapper();
+    return values.context;
   }
 
   private LocksOptions with(Consumer<Values> change) {
@@ -300,7 +303,7 @@ public final class LocksOptions {
     Duration closeTimeout = Duration.ofSeconds(5);
     RandomGenerator random;
     @Nullable MeterRegistry meters;
-    CallerContext context = CallerContext.NONE;
+    UnaryOperator<Runnable> context = UnaryOperator.identity();
 
     /** Zero if not set. */
     int replicas;

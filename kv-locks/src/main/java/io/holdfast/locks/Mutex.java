@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.locks.internal.hold.AsyncSection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -179,10 +178,8 @@ public interface Mutex {
    *     #acquire} if the lock is not granted, and with {@link LockLostException} if the lock was
    *     lost before the stage completed.
    */
-  default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
-      Duration timeout, Function<? super MutexHandle, ? extends CompletionStage<T>> task) {
-    return AsyncSection.<MutexHandle, T>run(() -> acquireAsync(timeout), task);
-  }
+  <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super MutexHandle, ? extends CompletionStage<T>> task);
 
   /**
    * {@return a reentrant, thread-owned view of this mutex as a {@link

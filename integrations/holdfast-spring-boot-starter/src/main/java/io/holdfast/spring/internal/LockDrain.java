@@ -3,7 +3,7 @@ package io.holdfast.spring.internal;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
-import io.holdfast.locks.internal.hold.KeptLocks;
+import io.holdfast.locks.internal.hold.ClosingClient;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +59,8 @@ final class LockDrain implements BeanFactoryInitializer<ListableBeanFactory>, Di
           locks
               .drainAsync(timeout)
               .get(timeout.plus(closeTimeout).toMillis(), TimeUnit.MILLISECONDS);
-      var left = KeptLocks.unreported(locks, report);
+      var left =
+          locks instanceof ClosingClient own ? own.keptLocks().unreported(report) : report.left();
       if (!left.isEmpty()) {
         log.warn("These locks were still held at shutdown: {}", left);
       }

@@ -6,7 +6,6 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
@@ -42,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Phases 1 and 2 run in the session's mailbox.
  */
 final class ClientShutdown {
-  // Users configure logging by the client's name.
   private static final Log log = Log.of(LockClient.class);
 
   private final Session session;
@@ -123,7 +121,7 @@ final class ClientShutdown {
   }
 
   /** Registers a hook that drains {@code client} when the JVM shuts down. Phase 3 removes it. */
-  void drainOnShutdown(Locks client, Duration longest) {
+  void drainOnShutdown(LockClient client, Duration longest) {
     checkNotNegative(longest);
     var hook = new ShutdownDrain(client, Session.clamp(longest), session.options.closeTimeout());
     var before = shutdownHook.getAndSet(hook);

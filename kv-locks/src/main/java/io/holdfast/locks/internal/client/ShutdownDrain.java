@@ -2,8 +2,6 @@ package io.holdfast.locks.internal.client;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.locks.DrainReport;
-import io.holdfast.locks.Locks;
-import io.holdfast.locks.internal.hold.KeptLocks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -14,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 final class ShutdownDrain {
   private static final Log log = Log.of(ShutdownDrain.class);
 
-  private final Locks locks;
+  private final LockClient locks;
   private final Duration longest;
   private final Duration closing;
   private final Thread hook = new Thread(this::drain, "holdfast-locks-shutdown");
@@ -25,7 +23,7 @@ final class ShutdownDrain {
    * @param longest the time allowed for releases
    * @param closing the further time allowed for deleting the lease
    */
-  ShutdownDrain(Locks locks, Duration longest, Duration closing) {
+  ShutdownDrain(LockClient locks, Duration longest, Duration closing) {
     this.locks = locks;
     this.longest = longest;
     this.closing = closing;
@@ -48,7 +46,7 @@ final class ShutdownDrain {
     CompletableFuture<DrainReport> drained = locks.drainAsync(longest);
     try {
       var report = drained.get(longest.plus(closing).toNanos(), TimeUnit.NANOSECONDS);
-      var left = KeptLocks.unreported(locks, report);
+      var left = locks.keptLocks().unreported(report);
       if (!left.isEmpty()) {
         log.warn("These locks were still held when the JVM shut down: {}", left);
       }

@@ -1,7 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.locks.DrainReport;
-import io.holdfast.locks.Locks;
 import java.time.Duration;
 
 /** What Holdfast's integrations need from its lock client at shutdown. */
@@ -14,6 +13,6 @@ public interface ClosingClient {
    */
   void expireAfterErrors();
 
-  /** Like {@link Locks#drain}, but then waits for the store no longer than the close timeout. */
+  /** Like {@link io.holdfast.locks.Locks#drain}, but then waits for the store no longer than the close timeout. */
   DrainReport drainBounded(Duration longest) throws InterruptedException;
 }

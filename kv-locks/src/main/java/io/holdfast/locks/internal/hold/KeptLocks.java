@@ -7,7 +7,6 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.DrainReport;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
@@ -24,7 +23,7 @@ import java.util.function.Predicate;
  * when its work stops, or else expires with its lease. Thread-safe, except for {@link #keep}.
  */
 public final class KeptLocks {
-  private static final Log log = Log.of(Locks.class);
+  private static final Log log = Log.of(Session.LOGGER);
   private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
 
   private final Session session;
@@ -46,8 +45,8 @@ public final class KeptLocks {
   }
 
   /** Returns the holds of a drain that the client's own warning has not named. */
-  public static List<DrainReport.Left> unreported(Locks locks, DrainReport report) {
-    List<String> named = locks instanceof ClosingClient own ? own.keptLocks().reported : List.of();
+  public List<DrainReport.Left> unreported(DrainReport report) {
+    List<String> named = reported;
     return report.left().stream().filter(left -> !named.contains(left.lock())).toList();
   }
 

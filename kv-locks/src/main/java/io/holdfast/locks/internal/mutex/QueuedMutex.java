@@ -8,6 +8,7 @@ import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.AsyncSection;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LockView;
@@ -17,6 +18,8 @@ import io.holdfast.locks.internal.protocol.Requester;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A mutex with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
@@ -110,6 +113,12 @@ public final class QueuedMutex implements Mutex {
         holds.leave(own);
       }
     }
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super MutexHandle, ? extends CompletionStage<T>> task) {
+    return AsyncSection.<MutexHandle, T>run(() -> acquireAsync(timeout), task);
   }
 
   private CompletableFuture<Optional<MutexHandle>> beginForView(Duration timeout, Duration limit) {

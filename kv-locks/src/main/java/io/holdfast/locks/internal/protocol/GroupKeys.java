@@ -13,7 +13,6 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
-import io.holdfast.locks.Leases;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +66,7 @@ public record GroupKeys(String name, String prefix) {
   public CompletionStage<Boolean> evict(KeyValueStore store, String id) {
     String key = key(id);
     return store
-        .bucketAsync(Leases.BUCKET)
+        .bucketAsync(LockLayout.LEASES_BUCKET)
         .thenCompose(bucket ->
             store.capabilities().ownedKeys() ? purge(bucket, key) : purgePlain(bucket, key));
   }

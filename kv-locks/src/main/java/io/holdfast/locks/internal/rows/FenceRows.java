@@ -3,8 +3,8 @@ package io.holdfast.locks.internal.rows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Hold;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.locks.fencing.StaleTokenException;
 import io.holdfast.locks.internal.fence.FenceFailures;
@@ -36,7 +36,7 @@ public record FenceRows(String name, String bucket, boolean isDefault) {
 
   /** Returns the rows of a lock or a partition. */
   public static FenceRows of(Hold hold) {
-    return of(hold.name(), hold, Locks.BUCKET);
+    return of(hold.name(), hold, LockLayout.LOCKS_BUCKET);
   }
 
   public static FenceRows of(String name, Hold hold, String defaultBucket) {

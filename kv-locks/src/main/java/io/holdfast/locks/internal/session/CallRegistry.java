@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.OverloadedException;
-import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.flow.WaitLimits;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ public final class CallRegistry {
 
   /** Creates a registry with the client's limit. */
   public CallRegistry() {
-    this(Locks.MAX_PENDING_CALLS);
+    this(WaitLimits.MAX_PENDING_CALLS);
   }
 
   CallRegistry(int max) {
@@ -42,9 +42,9 @@ public final class CallRegistry {
         "cannot "
             + operation
             + ": this client already has "
-            + Locks.MAX_PENDING_CALLS
+            + WaitLimits.MAX_PENDING_CALLS
             + " waiting calls; retry later or limit concurrency",
-        Locks.MAX_PENDING_CALLS);
+        WaitLimits.MAX_PENDING_CALLS);
   }
 
   /** Returns false if the client no longer accepts calls. */

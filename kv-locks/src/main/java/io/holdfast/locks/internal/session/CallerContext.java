@@ -19,7 +19,7 @@ public record CallerContext(UnaryOperator<Runnable> wrapper) {
   private static final Log log = Log.of(CallerContext.class);
 
   /** Propagates nothing. */
-  public static final CallerContext NONE = new CallerContext(task -> task);
+  public static final CallerContext NONE = new CallerContext(UnaryOperator.identity());
 
   /** Returns the context that a client with these options propagates. */
   public static CallerContext of(LocksOptions options) {

@@ -3,7 +3,6 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.MutexWrites;
@@ -13,7 +12,7 @@ import java.util.Map;
 
 /**
  * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until
- * {@link Locks#evictAsync} removes them. They are logged but not removed automatically, because
+ * {@link io.holdfast.locks.Locks#evictAsync} removes them. They are logged but not removed automatically, because
  * their writer may rely on them. Confined to the session's mailbox.
  */
 public final class ForeignEntries {

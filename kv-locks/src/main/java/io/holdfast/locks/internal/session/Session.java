@@ -23,7 +23,6 @@ import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.flow.LocalQueues;
@@ -77,7 +76,10 @@ public final class Session implements Supervisor.Client {
   /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
   public static final Duration NEVER = Duration.ofDays(36_500);
 
-  private static final Log log = Log.of(Locks.class);
+  /** The name by which users configure the messages about the client as a whole. */
+  public static final String LOGGER = "io.holdfast.locks.Locks";
+
+  private static final Log log = Log.of(LOGGER);
 
   public final LocksOptions options;
   public final Scheduler scheduler;
@@ -572,7 +574,7 @@ public final class Session implements Supervisor.Client {
   }
 
   /**
-   * Returns why the store cannot be used now, if so; see {@link Locks#storeFailure}. Thread-safe.
+   * Returns why the store cannot be used now, if so; see {@link io.holdfast.locks.Locks#storeFailure}. Thread-safe.
    */
   public Optional<Throwable> storeFailure() {
     Error failure = supervisor.failure();

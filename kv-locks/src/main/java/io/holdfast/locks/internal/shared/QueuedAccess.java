@@ -9,6 +9,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.AsyncSection;
 import io.holdfast.locks.internal.hold.DeferredRelease;
 import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HoldRegistry;
@@ -22,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A semaphore or one side of a read-write lock, with a FIFO queue of tickets. */
 class QueuedAccess implements Acquirable {
@@ -121,6 +125,12 @@ class QueuedAccess implements Acquirable {
   @Override
   public final CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout) {
     return acquirer.tryAcquireAsync(request(Requester.async(), timeout), timeout);
+  }
+
+  @Override
+  public final <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super Hold, ? extends CompletionStage<T>> task) {
+    return AsyncSection.<Hold, T>run(() -> acquireAsync(timeout), task);
   }
 
   @Override

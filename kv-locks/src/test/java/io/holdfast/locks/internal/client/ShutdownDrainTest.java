@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.CallingThreads;
 import java.time.Duration;
@@ -18,10 +17,11 @@ import org.junit.jupiter.api.Timeout;
 class ShutdownDrainTest {
   private final CallingThreads threads = new CallingThreads();
   private final KeyValueStore store = InMemoryStore.open(threads);
-  private final Locks locks = client(1);
+  private final LockClient locks = client(1);
 
-  private Locks client(long seed) {
-    return Locks.on(store, LocksOptions.on(threads).random(new SplittableRandom(seed)));
+  private LockClient client(long seed) {
+    return new LockClient(
+        store, LocksOptions.on(threads).random(new SplittableRandom(seed)), () -> {});
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.Durations;
@@ -194,12 +193,12 @@ public final class LocksOptions {
 
   /**
    * Records in every hold and ticket which recipe it belongs to, so that {@code holdfast status}
-   * does not report a lasting hold as a stuck lock.
+   * does not report a lasting hold as a stuck lock. Elections and partitions set it themselves. A
+   * client with another purpose than {@code lock} ignores the caller's Spring transactions.
    *
    * @param id {@code lock}, which is the default, {@code election} or {@code partition}
    * @return the updated options
    */
-  @Internal
   public LocksOptions purpose(String id) {
     Purpose purpose =
         Purpose.withId(id)
@@ -208,24 +207,23 @@ public final class LocksOptions {
   }
 
   /** {@return the purpose that holds and tickets record} */
-  @Internal
   public String purpose() {
     return values.purpose.id();
   }
 
   /**
-   * Lets a framework surround each run of a job and each call of a partition's repeated task.
+   * Surrounds each run of a job and each call of a partition's repeated task, for example with a
+   * trace. By default nothing does.
    *
-   * @param wrapper called on the task's thread
+   * @param wrapper called on the task's thread; what it returns must call the task once, and pass
+   *     on its result or exception
    * @return the updated options
    */
-  @Internal
   public LocksOptions taskWrapper(UnaryOperator<Callable<Boolean>> wrapper) {
-    return with(copy -> copy.taskWrapper = wrapper);
+    return with(copy -> copy.taskWrapper = Objects.requireNonNull(wrapper));
   }
 
   /** {@return what surrounds each run of a job and each call of a repeated task} */
-  @Internal
   public UnaryOperator<Callable<Boolean>> taskWrapper() {
     return values.taskWrapper;
   }

@@ -9,7 +9,7 @@ import io.holdfast.net.json.MalformedJsonException;
  * only TLS exposes a server that lies.
  *
  * @param holdfast whether the server is Holdfast
- * @param name the cluster's name, or empty for a single server and for the first version
+ * @param name the cluster's name, or empty for a single server
  * @param id identifies a Holdfast cluster, or empty if the server does not send it
  * @param hasPeers whether the server advertises other nodes
  * @param evictsSpares whether the server closes spare connections to make room for others
@@ -46,10 +46,7 @@ record ServerIdentity(
     if (!id.isEmpty() && !other.id.isEmpty()) {
       return id.equals(other.id);
     }
-    if (holdfast && (name.isEmpty() || other.name.isEmpty())) {
-      // During an upgrade from the first version, only some nodes have a name.
-      return name.isEmpty() || other.hasPeers;
-    }
-    return name.equals(other.name);
+    // A single server may have become a cluster.
+    return (holdfast && name.isEmpty()) || name.equals(other.name);
   }
 }

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerIdentityTest {
-  private static final String PEERS = "'connect_urls':['a:1'],";
   private static final Map<String, String> GREETINGS =
       Map.of(
           "nats a", "{'cluster':'a'}",
@@ -19,7 +18,6 @@ class ServerIdentityTest {
           "holdfast 1 renamed", "{'cluster':'b','holdfast':{'cluster_id':'1'}}",
           "holdfast 2", "{'cluster':'a','holdfast':{'cluster_id':'2'}}",
           "holdfast without id", "{'cluster':'a','holdfast':{}}",
-          "holdfast without name", "{" + PEERS + "'holdfast':{}}",
           "holdfast alone", "{'holdfast':{}}");
 
   private static ServerIdentity of(String server) {
@@ -39,8 +37,7 @@ class ServerIdentityTest {
     "holdfast 1, holdfast 2, false",
     "holdfast 1, holdfast alone, false",
     "holdfast 1, holdfast without id, true",
-    "holdfast 1, holdfast without name, true",
-    "holdfast without name, holdfast 1, true",
+    "holdfast alone, holdfast 1, true",
     "holdfast without id, holdfast 1 renamed, false"
   })
   void shouldAdmitOnlyNodesOfTheSameCluster(String known, String other, boolean admitted) {

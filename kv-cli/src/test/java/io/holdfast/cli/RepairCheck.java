@@ -98,7 +98,8 @@ public final class RepairCheck implements BeforeEachCallback, AfterEachCallback 
   public static void inGauge(HoldfastNode node, Kind kind, Duration later) throws Exception {
     var meters = new SimpleMeterRegistry();
     var self =
-        new ClusterStatus.NodeStatus("n", 1, 0, "", ClusterStatus.Role.LEADER, true, 0, "", "", true, false);
+        new ClusterStatus.NodeStatus(
+            "n", 1, 0, "", ClusterStatus.Role.LEADER, true, 0, "", "", true, false);
     try (var access =
             new HttpAccess(
                 AccessRules.OPEN, new HttpAccess.Exposure(false, false, false, List.of(), false));

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The values of a bucket at one revision. It never contains a partial transaction. Immutable.
- * Its {@code toString} shows no values. Methods that take a snapshot accept only those that Holdfast
+ * The values of a bucket at one revision. It never contains a partial transaction. Immutable. Its
+ * {@code toString} shows no values. Methods that take a snapshot accept only those that Holdfast
  * has created.
  */
 public interface ConfigSnapshot {

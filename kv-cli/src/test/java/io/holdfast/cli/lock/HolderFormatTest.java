@@ -25,7 +25,10 @@ class HolderFormatTest {
             Bytes.EMPTY,
             Optional.empty(),
             Instant.EPOCH,
-            grip, "", "", ""));
+            grip,
+            "",
+            "",
+            ""));
   }
 
   @Test

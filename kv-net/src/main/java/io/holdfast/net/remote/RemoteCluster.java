@@ -157,8 +157,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
   public CompletableFuture<List<NodeFinding>> findings() {
     var message =
         new Outgoing(
-            ClusterVerb.STATUS.subject(),
-            body(fields -> fields.flag(FindingsJson.FIELD, true)));
+            ClusterVerb.STATUS.subject(), body(fields -> fields.flag(FindingsJson.FIELD, true)));
     return make(Call.read("collect the nodes' findings", message)).thenApply(FindingsJson::read);
   }
 

@@ -58,7 +58,8 @@ class LeaderFollowingTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {LocalStore.class}, recording);
     var service =
-        new ExtensionService(store, readers, options.maxPayload(), () -> leaderAsToldBy(own.get()), () -> "", "");
+        new ExtensionService(
+            store, readers, options.maxPayload(), () -> leaderAsToldBy(own.get()), () -> "", "");
     NatsServer server = NatsServer.start(options, store, service);
     own.set(server);
     return server;

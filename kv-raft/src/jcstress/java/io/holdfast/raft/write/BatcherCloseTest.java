@@ -38,7 +38,8 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @State
 public class BatcherCloseTest {
   private final Batcher batcher =
-      new Batcher(BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, null, false, () -> true, this::answer);
+      new Batcher(
+          BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, null, false, () -> true, this::answer);
   private volatile CompletableFuture<Outcome> first;
   private volatile CompletableFuture<Outcome> second;
 

@@ -25,7 +25,8 @@ import org.openjdk.jcstress.infra.results.ZZZ_Result;
 public class BatcherOrderTest {
   private final BatcherActors.Sealed sealed = new BatcherActors.Sealed();
   private final Batcher batcher =
-      new Batcher(BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, null, false, () -> true, this::seal);
+      new Batcher(
+          BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, null, false, () -> true, this::seal);
 
   public BatcherOrderTest() {
     batcher.dispatchIn(1);

@@ -25,7 +25,12 @@ public class ForwarderEndTest {
   private volatile PeerAnswer asked;
   private final Batcher batcher =
       new Batcher(
-          BatcherActors.LIMITS, BatcherActors.WAIT_LIMIT, null, false, () -> true, batch -> this.send(batch));
+          BatcherActors.LIMITS,
+          BatcherActors.WAIT_LIMIT,
+          null,
+          false,
+          () -> true,
+          batch -> this.send(batch));
   private final Forwarder forwarder =
       new Forwarder(
           batcher,

@@ -28,7 +28,9 @@ public class OverlappingBatchesStressTest {
   private final Batcher batcher =
       new Batcher(
           BatcherActors.LIMITS,
-          new WaitLimit(new SteppedClock(now), Duration.ofMinutes(1)), null, false,
+          new WaitLimit(new SteppedClock(now), Duration.ofMinutes(1)),
+          null,
+          false,
           () -> true,
           sent::add);
   private final Batch first;

@@ -41,7 +41,8 @@ class BatcherTest {
   private boolean roomToGrow = true;
   private final SteppedScheduler time = new SteppedScheduler();
   private final WaitLimit waitLimit = new WaitLimit(time.clock(), Duration.ofSeconds(4));
-  private final Batcher batcher = new Batcher(SMALL, waitLimit, null, false, () -> roomToGrow, sealed::add);
+  private final Batcher batcher =
+      new Batcher(SMALL, waitLimit, null, false, () -> roomToGrow, sealed::add);
 
   @AfterEach
   void close() {
@@ -54,7 +55,13 @@ class BatcherTest {
     for (int step = 0; ; step++) {
       var clock = new OneErrorScheduler(time);
       var struck =
-          new Batcher(SMALL, new WaitLimit(clock, Duration.ofSeconds(4)), null, false, () -> true, sealed::add);
+          new Batcher(
+              SMALL,
+              new WaitLimit(clock, Duration.ofSeconds(4)),
+              null,
+              false,
+              () -> true,
+              sealed::add);
       sealed.clear();
       struck.dispatchIn(1);
       clock.failAfter(step);
@@ -406,7 +413,9 @@ class BatcherTest {
     var choking =
         new Batcher(
             SMALL,
-            waitLimit, null, false,
+            waitLimit,
+            null,
+            false,
             () -> true,
             batch -> {
               given.add(batch);

@@ -44,7 +44,8 @@ class ForwarderTest {
   private final List<String> catchUps = new ArrayList<>();
   private boolean reachable = true;
   private final Batcher batcher =
-      new Batcher(BatchLimits.DEFAULT, waitLimit, null, false, () -> true, batch -> this.send(batch));
+      new Batcher(
+          BatchLimits.DEFAULT, waitLimit, null, false, () -> true, batch -> this.send(batch));
   private final Forwarder forwarder =
       new Forwarder(
           batcher,

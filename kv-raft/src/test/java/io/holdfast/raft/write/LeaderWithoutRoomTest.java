@@ -34,7 +34,8 @@ class LeaderWithoutRoomTest {
       new ForwardedWriteHandler(
           term -> true, leader::refusal, (request, batch) -> proposed.add(request), () -> 7);
   private final Batcher follower =
-      new Batcher(BatchLimits.DEFAULT, waitLimit, null, false, () -> true, batch -> this.send(batch));
+      new Batcher(
+          BatchLimits.DEFAULT, waitLimit, null, false, () -> true, batch -> this.send(batch));
   private final Forwarder forwarder =
       new Forwarder(
           follower,

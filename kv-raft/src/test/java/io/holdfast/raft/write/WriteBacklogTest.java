@@ -67,7 +67,9 @@ class WriteBacklogTest {
   private final Batcher batcher =
       new Batcher(
           BatchLimits.DEFAULT,
-          new WaitLimit(time.clock(), Duration.ofSeconds(4)), null, false,
+          new WaitLimit(time.clock(), Duration.ofSeconds(4)),
+          null,
+          false,
           () -> true,
           this::commitLater);
   private Duration commitTime = Duration.ofMillis(500);

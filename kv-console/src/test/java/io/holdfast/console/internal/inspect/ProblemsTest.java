@@ -157,7 +157,8 @@ class ProblemsTest {
   void shouldReportABrokenLinkOnlyBetweenNodesThatAnswer(boolean answers, int expected) {
     var problems = new Problems();
     var first = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "", true, false);
-    var second = new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, answers, 1, "", "", answers, false);
+    var second =
+        new NodeStatus("n2", 2, 0, "a:2", Role.FOLLOWER, answers, 1, "", "", answers, false);
 
     problems.checkRestarts(
         new ClusterStatus("c", 1, 1, List.of(first, second)),

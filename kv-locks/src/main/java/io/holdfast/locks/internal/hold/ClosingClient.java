@@ -13,6 +13,9 @@ public interface ClosingClient {
    */
   void expireAfterErrors();
 
-  /** Like {@link io.holdfast.locks.Locks#drain}, but then waits for the store no longer than the close timeout. */
+  /**
+   * Like {@link io.holdfast.locks.Locks#drain}, but then waits for the store no longer than the
+   * close timeout.
+   */
   DrainReport drainBounded(Duration longest) throws InterruptedException;
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 
 /**
  * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until
- * {@link io.holdfast.locks.Locks#evictAsync} removes them. They are logged but not removed automatically, because
- * their writer may rely on them. Confined to the session's mailbox.
+ * {@link io.holdfast.locks.Locks#evictAsync} removes them. They are logged but not removed
+ * automatically, because their writer may rely on them. Confined to the session's mailbox.
  */
 public final class ForeignEntries {
   /** The maps are cleared at this size, which at worst repeats a warning. */

@@ -574,7 +574,8 @@ public final class Session implements Supervisor.Client {
   }
 
   /**
-   * Returns why the store cannot be used now, if so; see {@link io.holdfast.locks.Locks#storeFailure}. Thread-safe.
+   * Returns why the store cannot be used now, if so; see {@link
+   * io.holdfast.locks.Locks#storeFailure}. Thread-safe.
    */
   public Optional<Throwable> storeFailure() {
     Error failure = supervisor.failure();

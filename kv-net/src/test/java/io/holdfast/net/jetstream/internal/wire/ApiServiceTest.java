@@ -41,7 +41,10 @@ class ApiServiceTest {
                   });
       System.setErr(new PrintStream(log, true, UTF_8));
       for (int i = 0; i < 1000; i++) {
-        service.handle(new Request("$JS.API.FAIL", Headers.NONE, Bytes.EMPTY, Permissions.ALL, "", "a local caller"), ignored);
+        service.handle(
+            new Request(
+                "$JS.API.FAIL", Headers.NONE, Bytes.EMPTY, Permissions.ALL, "", "a local caller"),
+            ignored);
       }
     } finally {
       System.setErr(before);

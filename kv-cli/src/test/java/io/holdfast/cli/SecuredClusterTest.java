@@ -10,7 +10,7 @@ import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.Fleet;
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;

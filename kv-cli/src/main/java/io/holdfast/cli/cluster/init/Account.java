@@ -2,7 +2,7 @@ package io.holdfast.cli.cluster.init;
 
 import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
 
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.Secret;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.settings.format;
 
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
 import java.util.Locale;
 import java.util.Map;

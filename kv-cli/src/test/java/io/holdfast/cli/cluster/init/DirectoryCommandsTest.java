@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.internal.CertificateExpiry;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.config.Instance;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.InvalidConfigException;
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;

@@ -2,8 +2,8 @@ package io.holdfast.config.internal.rollout;
 
 import io.holdfast.config.Audience;
 import io.holdfast.config.Fleet;
-import io.holdfast.config.PropertiesText;
 import io.holdfast.config.StagedChange;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;

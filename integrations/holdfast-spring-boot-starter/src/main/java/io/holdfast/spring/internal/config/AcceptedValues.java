@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.config;
 
-import io.holdfast.config.PropertiesText;
+import io.holdfast.config.internal.text.PropertiesText;
 import io.holdfast.config.internal.view.DurableFile;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.logging.Log;

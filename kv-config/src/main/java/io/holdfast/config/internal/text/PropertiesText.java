@@ -1,4 +1,4 @@
-package io.holdfast.config;
+package io.holdfast.config.internal.text;
 
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
@@ -14,8 +14,6 @@ import java.util.stream.Collectors;
 /**
  * Reads and writes the {@code .properties} format. Output has one line per key, in the map's order
  * and without a timestamp, so equal maps produce equal text.
- *
- * @hidden
  */
 public final class PropertiesText {
   private PropertiesText() {}

@@ -6,6 +6,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.time.Clock;
@@ -32,7 +33,6 @@ public final class Cluster implements ClusterControl {
   private final ClusterLog log;
   private final MemberListUpdater edits;
   private final PeerClient peerClient;
-  private final PeerFormats formats;
   private final PeerClocks clocks;
   private final Reconciler reconciler;
   private final ClusterDesk desk;
@@ -61,7 +61,6 @@ public final class Cluster implements ClusterControl {
     this.edits = new MemberListUpdater(book, log);
     this.peerClient = new PeerClient(log);
     Predicate<Member> connected = peer -> !isFormerSelf(peer) && log.voters().reaches(peer);
-    this.formats = new PeerFormats(connected, peerClient::send);
     this.clocks = new PeerClocks(clock, connected, peerClient::send);
     this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming, clock);
@@ -86,7 +85,6 @@ public final class Cluster implements ClusterControl {
         log.voters().reaches(member);
       }
     }
-    formats.poll(peers());
     clocks.poll(peers());
     diskTransfer.poll();
     reconciler.poll();
@@ -128,7 +126,7 @@ public final class Cluster implements ClusterControl {
    * release. This works while a node is down.
    */
   public boolean supports(int format) {
-    return format <= PeerFormats.FORMAT ? formats.allUpgraded(peers()) : clocks.allReport(peers());
+    return format <= Command.Compact.FORMAT || clocks.allReport(peers());
   }
 
   /** Returns whether a peer has answered that it lacks this release's newest format. */

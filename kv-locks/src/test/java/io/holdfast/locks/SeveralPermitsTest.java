@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Ttl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +124,29 @@ class SeveralPermitsTest {
     assertEquals(
         admitted,
         world.get(world.bucket().commitAsync(earlier)) instanceof Transaction.Result.Committed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "0, false", "2, true", "2, false"})
+  void shouldFreeTheRemainingPermitsAfterOneKeyIsPurgedByHand(int permit, boolean releases) {
+    Hold hold = request(alice, 3).join();
+    Entry purged = held().get(permit);
+    world.get(
+        world
+            .bucket()
+            .commitAsync(
+                Transaction.always()
+                    .then(new Operation.Purge(purged.key(), Headers.NONE, Ttl.of(LONG)))
+                    .build()));
+
+    if (releases) {
+      world.get(hold.releaseAsync());
+    } else {
+      world.time.advance(LockWorld.TTL);
+    }
+
+    assertFalse(hold.held());
+    assertEquals(4, available());
   }
 
   @ParameterizedTest

@@ -39,6 +39,8 @@ final class HoldRelease {
   /** Whether an earlier request may have been applied. */
   private boolean uncertain;
 
+  private boolean extraPermitsMayRemain;
+
   /**
    * Creates the release of a hold last seen at {@code revision}.
    *
@@ -63,6 +65,7 @@ final class HoldRelease {
     this.done = done.andThen(outcome -> session.cleanups.end(this));
     this.backoff = session.backoff();
     this.step = keys::release;
+    this.extraPermitsMayRemain = !keys.extraPermits().isEmpty();
   }
 
   /** Replaces the release operation. The supplier is called before each attempt. */
@@ -137,6 +140,15 @@ final class HoldRelease {
     } else if (ours) {
       revision = lock.get().revision();
       begin();
+    } else if (extraPermitsMayRemain) {
+      // An operator may have removed only the first permit's key.
+      session.requestUrgent(
+          bucket -> bucket.commitAsync(removeExtraPermits(Transaction.always()).build()),
+          result -> {
+            extraPermitsMayRemain = false;
+            decide(lock);
+          },
+          this::tryAgain);
     } else if (uncertain) {
       released(lock.isPresent());
     } else {

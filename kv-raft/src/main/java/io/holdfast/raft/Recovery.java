@@ -138,7 +138,7 @@ public final class Recovery {
           "cannot recover " + directory + ": it has no data; use another node or a backup");
     }
     try (var out = new BufferedOutputStream(Files.newOutputStream(backup))) {
-      BackupFormat.write(state.capture(), out);
+      BackupFormat.write(state.capture()::writeTo, out);
     }
   }
 

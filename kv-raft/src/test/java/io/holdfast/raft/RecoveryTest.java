@@ -62,7 +62,7 @@ class RecoveryTest {
       Bucket bucket = store.createBucket(BucketConfig.builder("B").history(5).build());
       bucket.put("k", "one");
       bucket.put("k", "two");
-      BackupFormat.write(Waiting.on(store.capture()), draft.sink());
+      BackupFormat.write(Waiting.on(store.capture())::writeTo, draft.sink());
       draft.commit();
       bucket.put("k", "three");
       return bucket.get("k").orElseThrow();

@@ -1,5 +1,6 @@
 package io.holdfast.kv.command;
 
+import io.holdfast.kv.internal.RequestRules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +36,7 @@ class CommandRulesTest {
   void shouldRejectALockHandOverWhoseKeyIsUnderItsQueuePrefix() {
     var own = new Operation.HandOver("lock.a", "lock", Headers.NONE, Ttl.NONE, Ttl.NONE);
 
-    var refused = assertThrows(InvalidArgumentException.class, () -> CommandRules.check(own));
+    var refused = assertThrows(InvalidArgumentException.class, () -> RequestRules.check(own));
     assertTrue(String.valueOf(refused.getMessage()).contains("own queue prefix 'lock'"));
   }
 
@@ -60,9 +61,9 @@ class CommandRulesTest {
     RULES.check(write(new MessageId.Foreign("i".repeat(1024))));
 
     BucketConfig.Builder config = BucketConfig.builder("bucket");
-    var longest = config.duplicateWindow(CommandRules.MAX_DUPLICATE_WINDOW).build();
+    var longest = config.duplicateWindow(RequestRules.MAX_DUPLICATE_WINDOW).build();
     var longer =
-        config.duplicateWindow(CommandRules.MAX_DUPLICATE_WINDOW.plus(Duration.ofNanos(1))).build();
+        config.duplicateWindow(RequestRules.MAX_DUPLICATE_WINDOW.plus(Duration.ofNanos(1))).build();
     RULES.check(new Command.CreateBucket(longest));
     assertThrows(
         InvalidArgumentException.class, () -> RULES.check(new Command.UpdateBucket(longer)));

@@ -1,5 +1,6 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.internal.RequestRules;
 import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -160,7 +161,7 @@ class KeepAliveTest {
             Collections.nCopies(LeaseKeeper.MAX_LEASES + 1, renewal(lease)),
             List.of(new Renewal(lease, Ttl.NONE, 0)),
             List.of(renewal(new LeaseRef("a.>", 1))))) {
-      assertThrows(InvalidArgumentException.class, () -> CommandRules.checkRenewals(invalid));
+      assertThrows(InvalidArgumentException.class, () -> RequestRules.checkRenewals(invalid));
     }
   }
 

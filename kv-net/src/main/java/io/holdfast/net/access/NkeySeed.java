@@ -38,8 +38,8 @@ public final class NkeySeed {
     return new NkeySeed(keys(NkeyCodec.decodeSeed(text, SEED_BYTES)));
   }
 
-  /** {@return the matching public key} */
-  public Nkey publicKey() {
+  /** {@return the matching public key, encoded} */
+  public String publicKey() {
     EdECPoint point = ((EdECPublicKey) keys.getPublic()).getPoint();
     var little = new byte[SEED_BYTES];
     byte[] big = point.getY().toByteArray();
@@ -49,7 +49,7 @@ public final class NkeySeed {
     if (point.isXOdd()) {
       little[SEED_BYTES - 1] |= (byte) 0x80;
     }
-    return new Nkey(NkeyCodec.encode(little));
+    return NkeyCodec.encode(little);
   }
 
   /**

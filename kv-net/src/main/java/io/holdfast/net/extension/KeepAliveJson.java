@@ -16,6 +16,9 @@ import java.util.List;
 public final class KeepAliveJson {
   private static final String LEASES = "keep_alive";
 
+  /** The result of a keep-alive, with the incarnation and last revision of its bucket. */
+  public record Reply(long incarnation, long revision, LeaseKeeper.Result result) {}
+
   private KeepAliveJson() {}
 
   /** Encodes a request. */
@@ -60,7 +63,7 @@ public final class KeepAliveJson {
   }
 
   /** Encodes a reply. */
-  static Bytes reply(Outcome.KeptAlive kept, boolean standalone) {
+  static Bytes reply(Reply kept, boolean standalone) {
     return JsonBody.of(body -> {
       body.number("incarnation", kept.incarnation())
           .number("revision", kept.revision())
@@ -78,8 +81,8 @@ public final class KeepAliveJson {
   }
 
   /** Decodes a reply that has no {@code error} field. */
-  public static Outcome.KeptAlive outcome(JsonFields reply) {
-    return new Outcome.KeptAlive(
+  public static Reply read(JsonFields reply) {
+    return new Reply(
         reply.number("incarnation"),
         reply.number("revision"),
         new LeaseKeeper.Result(

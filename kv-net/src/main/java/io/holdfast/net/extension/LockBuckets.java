@@ -19,9 +19,6 @@ import java.util.List;
 public final class LockBuckets {
   private static final String FIELD = "lock_buckets";
 
-  /** Keeps a reply with the longest names below the default payload limit. */
-  private static final int MAX_NAMES = 1000;
-
   private LockBuckets() {}
 
   /** Encodes the request. */
@@ -38,30 +35,8 @@ public final class LockBuckets {
     return request.flag(FIELD);
   }
 
-  static Bytes reply(StoreView store, Permissions user) {
-    List<String> names =
-        store.bucketNames().stream()
-            .filter(name -> holdsLocks(store, name) && mayRead(user, name))
-            .limit(MAX_NAMES + 1)
-            .toList();
-    return JsonBody.of(body -> body.texts(FIELD, names.size() > MAX_NAMES ? List.of() : names));
-  }
-
-  private static boolean holdsLocks(StoreView store, String name) {
-    BucketView bucket = store.bucket(name);
-    return bucket != null
-        && (LockLayout.canHoldLocks(bucket.config()) || LockLayout.isDefaultLockBucket(name));
-  }
-
-  private static boolean mayRead(Permissions user, String bucket) {
-    String subject = ExtensionSubject.of(Verb.LIST, bucket);
-    try {
-      var authorizer = new ExtensionAuthorizer(user, subject, bucket);
-      authorizer.checkStatus();
-      authorizer.checkList(List.of(LockLayout.MUTEXES));
-      return user.mayPublish(subject);
-    } catch (UnauthorisedException _) {
-      return false;
-    }
+  /** Encodes the reply. */
+  public static Bytes reply(List<String> names) {
+    return JsonBody.of(body -> body.texts(FIELD, names));
   }
 }

@@ -45,7 +45,7 @@ final class ReadHandler {
   }
 
   CompletionStage<Bytes> lockBuckets(Permissions user) {
-    return store.readBarrier().thenApplyAsync(_ -> LockBuckets.reply(store.view(), user), readers);
+    return store.readBarrier().thenApplyAsync(_ -> LockBuckets.reply(ReadableLockBuckets.of(store.view(), user)), readers);
   }
 
   CompletionStage<Bytes> status(String bucket) {

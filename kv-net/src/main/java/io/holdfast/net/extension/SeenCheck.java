@@ -17,36 +17,8 @@ import java.util.stream.Stream;
  * @param behind a bucket in which the store lacks a revision even after a read barrier, or empty
  */
 public record SeenCheck(boolean confirmed, String behind) {
-  static final SeenCheck REACHED = new SeenCheck(true, "");
-  private static final SeenCheck UNCONFIRMED = new SeenCheck(false, "");
-
-  /** Waits for a read barrier only if this node lacks a revision. Never fails. */
-  static CompletionStage<SeenCheck> of(
-      LocalStore store, List<SeenRevision> seen, Permissions user) {
-    List<SeenRevision> missing =
-        seen.stream()
-            .filter(each -> !each.isReachedBy(store.view()) && mayUse(user, each.bucket()))
-            .toList();
-    if (missing.isEmpty() || store.isIsolated()) {
-      return CompletableFuture.completedFuture(missing.isEmpty() ? REACHED : UNCONFIRMED);
-    }
-    return store
-        .readBarrier()
-        .handle((passed, failure) ->
-            failure != null
-                ? UNCONFIRMED
-                : missing.stream()
-                    .filter(each -> !each.isReachedBy(store.view()))
-                    .findFirst()
-                    .map(each -> new SeenCheck(true, each.bucket()))
-                    .orElse(REACHED));
-  }
-
-  /** The answer would reveal the revision of any other bucket. */
-  private static boolean mayUse(Permissions user, String bucket) {
-    return Stream.of(Verb.STATUS, Verb.GET, Verb.LIST, Verb.TXN)
-        .anyMatch(verb -> user.mayPublish(ExtensionSubject.of(verb, bucket)));
-  }
+  public static final SeenCheck REACHED = new SeenCheck(true, "");
+  public static final SeenCheck UNCONFIRMED = new SeenCheck(false, "");
 
   /** Reads the result from the reply to {@code INFO}. */
   public static SeenCheck read(JsonFields reply) {

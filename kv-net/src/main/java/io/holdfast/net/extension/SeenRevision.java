@@ -44,14 +44,4 @@ public record SeenRevision(String bucket, long incarnation, long revision) {
                 each.text("bucket"), each.number("incarnation"), each.number("revision")))
         .toList();
   }
-
-  /** Returns whether a store has been here. It may have deleted or recreated the bucket since. */
-  boolean isReachedBy(StoreView store) {
-    BucketView now = store.bucket(bucket);
-    if (now == null) {
-      return store.lastIncarnation() >= incarnation;
-    }
-    long current = now.id().incarnation();
-    return current > incarnation || (current == incarnation && now.lastRevision() >= revision);
-  }
 }

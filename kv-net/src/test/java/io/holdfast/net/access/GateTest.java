@@ -32,7 +32,7 @@ class GateTest {
           List.of(
               User.withPassword("clear", "opensesame", Permissions.ALL),
               User.withPassword("hashed", HASHED, READER),
-              User.withNkey(NkeySeed.of(SEED).publicKey().text(), Permissions.ALL),
+              User.withNkey(NkeySeed.of(SEED).publicKey(), Permissions.ALL),
               User.withPassword("CN=app, O=Holdfast", "unused", Permissions.ALL)));
 
   private final Gate gate = new Gate(RULES);
@@ -95,7 +95,7 @@ class GateTest {
   @Test
   void shouldAcceptAnNkeyLoginOnlyIfTheCurrentNonceIsSigned() {
     NkeySeed seed = NkeySeed.of(SEED);
-    String key = seed.publicKey().text();
+    String key = seed.publicKey();
     String right = sign(seed, "nonce-of-15-abc");
 
     assertTrue(admits(login("", "", "", key, right)));

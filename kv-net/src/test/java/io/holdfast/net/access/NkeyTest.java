@@ -25,7 +25,7 @@ class NkeyTest {
 
   @Test
   void shouldFindThePublicKeyOfASeed() {
-    assertEquals(PUBLIC, NkeySeed.of(SEED).publicKey().text());
+    assertEquals(PUBLIC, NkeySeed.of(SEED).publicKey());
   }
 
   @Test

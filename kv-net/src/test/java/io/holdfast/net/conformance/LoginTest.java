@@ -44,7 +44,7 @@ class LoginTest {
           List.of(
               User.withPassword("clear", "opensesame", Permissions.ALL),
               User.withPassword("hashed", HASHED, Permissions.ALL),
-              User.withNkey(NkeySeed.of(SEED).publicKey().text(), Permissions.ALL)));
+              User.withNkey(NkeySeed.of(SEED).publicKey(), Permissions.ALL)));
 
   private final ServerFixture served = ServerFixture.start(options -> options.access(USERS));
 
@@ -94,7 +94,7 @@ class LoginTest {
     byte[] signature = seed.sign(nonce.getBytes(StandardCharsets.US_ASCII));
     return connect(
         "'nkey':'"
-            + seed.publicKey().text()
+            + seed.publicKey()
             + "','sig':'"
             + Base64.getUrlEncoder().withoutPadding().encodeToString(signature)
             + "'");
@@ -132,7 +132,7 @@ class LoginTest {
 
     @Override
     public char[] getID() {
-      return seed.publicKey().text().toCharArray();
+      return seed.publicKey().toCharArray();
     }
 
     @Override

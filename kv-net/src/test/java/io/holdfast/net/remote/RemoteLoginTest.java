@@ -42,7 +42,7 @@ class RemoteLoginTest {
       AccessRules.ofUsers(
           List.of(
               User.withPassword("app", "s3cret", Permissions.ALL),
-              User.withNkey(NkeySeed.of(SEED).publicKey().text(), Permissions.ALL)));
+              User.withNkey(NkeySeed.of(SEED).publicKey(), Permissions.ALL)));
 
   @TempDir private static Path folder = Path.of("");
   private static TestAuthority authority;

@@ -152,6 +152,6 @@ class RenewedFilesTest {
 
   private static AccessRules only(String seed) {
     return AccessRules.ofUsers(
-        List.of(User.withNkey(NkeySeed.of(seed).publicKey().text(), Permissions.ALL)));
+        List.of(User.withNkey(NkeySeed.of(seed).publicKey(), Permissions.ALL)));
   }
 }

@@ -18,10 +18,17 @@ public final class BackupFormat {
   static final int VERSION = 1;
   static final int CHUNK_BYTES = 128 << 10;
 
+  /** The source of the state snapshot. */
+  @FunctionalInterface
+  public interface Content {
+    /** Writes the snapshot and leaves {@code out} open. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
   private BackupFormat() {}
 
   /** Writes a complete backup and leaves {@code sink} open. */
-  public static void write(AppliedState.Captured state, OutputStream sink) throws IOException {
+  public static void write(Content state, OutputStream sink) throws IOException {
     var out = new DataOutputStream(sink);
     out.writeLong(MAGIC);
     out.writeInt(VERSION);

@@ -49,7 +49,7 @@ final class BackupStream {
   /** Blocks until the client has read everything, or throws once it has been idle for too long. */
   void send(AppliedState.Captured state, int chunkBytes) throws IOException {
     var out = new ChunkedOutput(chunkBytes, this::deliver);
-    BackupFormat.write(state, out);
+    BackupFormat.write(state::writeTo, out);
     out.finish();
   }
 

@@ -40,7 +40,7 @@ class BackupSessionsTest {
     Bucket bucket = store.createBucket(BucketConfig.of("B"));
     bucket.put("k", "v".repeat(1000));
     var expected = new ByteArrayOutputStream();
-    BackupFormat.write(Waiting.on(store.capture()), expected);
+    BackupFormat.write(Waiting.on(store.capture())::writeTo, expected);
     var sessions = new BackupSessions(store, scheduler, 200, Duration.ofSeconds(10));
     String id = JsonFields.parse(Waiting.on(sessions.start())).text("id");
     bucket.put("k", "later");

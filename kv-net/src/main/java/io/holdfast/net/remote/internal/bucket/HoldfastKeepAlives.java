@@ -75,7 +75,7 @@ final class HoldfastKeepAlives {
   }
 
   private LeaseKeeper.Result result(JsonFields reply, SeenRevisions.Write write) {
-    Outcome.KeptAlive kept = KeepAliveJson.outcome(reply);
+    KeepAliveJson.Reply kept = KeepAliveJson.read(reply);
     // As a write of no operations, it fails if the store lacks a revision that this client has
     // seen.
     write.acknowledged(kept.incarnation(), kept.revision() + 1, 0);

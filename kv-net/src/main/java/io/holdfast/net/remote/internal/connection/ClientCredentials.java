@@ -89,7 +89,7 @@ public sealed interface ClientCredentials {
 
     @Override
     public char[] getID() {
-      return file.newest().seed().publicKey().text().toCharArray();
+      return file.newest().seed().publicKey().toCharArray();
     }
 
     @Override

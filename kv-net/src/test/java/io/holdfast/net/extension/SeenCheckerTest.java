@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SeenCheckTest {
+class SeenCheckerTest {
   private final LocalStore store = InMemoryStore.open();
   private final CompletableFuture<Void> barrier = new CompletableFuture<>();
   private long incarnation;
@@ -49,7 +49,7 @@ class SeenCheckTest {
                       default -> method.invoke(store, arguments);
                     });
     var user = Permissions.ofBuckets(Map.of("B", BucketRight.READ, "C", BucketRight.READ));
-    return SeenCheck.of(
+    return SeenChecker.check(
             node, List.of(new SeenRevision(bucket, incarnation + later, revision)), user)
         .toCompletableFuture();
   }

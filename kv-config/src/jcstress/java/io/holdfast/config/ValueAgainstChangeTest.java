@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
@@ -26,7 +27,7 @@ import org.openjdk.jcstress.infra.results.LLL_Result;
 @Outcome(expect = FORBIDDEN, desc = "the change was missed")
 @State
 public class ValueAgainstChangeTest {
-  private final LocalStore store = InMemoryStore.open(new CallingThreads());
+  private final LocalStore store = MemoryStore.open(new CallingThreads());
   private final ConfigView view;
   private ConfigValue<String> value;
 

@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.HeaderText;
 import io.holdfast.kv.internal.AuthorHeader;
 import java.time.Instant;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #revision} orders all entries in a bucket and is never reused. {@link #created} is
  * informational and does not affect ordering or expiry.
  */
-public sealed class Entry permits StoredEntry {
+public class Entry {
   private final Traits traits;
   private final String key;
 
@@ -88,8 +89,13 @@ public sealed class Entry permits StoredEntry {
     this.createdEpochNanos = createdEpochNanos;
   }
 
-  /** Copies {@code entry}, sharing attributes with {@code like} if they are equal. */
-  Entry(Entry entry, @Nullable Entry like) {
+  /**
+   * Copies an entry, for a store that keeps fields of its own beside it.
+   *
+   * @param entry the content
+   * @param like an entry with which to share equal attributes, or null
+   */
+  protected Entry(Entry entry, @Nullable Entry like) {
     this(like != null && like.traits.same(entry.traits) ? like.traits : entry.traits, entry);
   }
 
@@ -142,7 +148,7 @@ public sealed class Entry permits StoredEntry {
    * header {@code Holdfast-Author}.
    */
   public final Optional<String> author() {
-    return AuthorHeader.in(traits.headers);
+    return traits.headers.first(HeaderText.AUTHOR).map(HeaderText::decode);
   }
 
   /** Returns the bucket-wide revision, which is at least 1. */
@@ -163,8 +169,8 @@ public sealed class Entry permits StoredEntry {
   }
 
   /**
-   * Returns when the TTL last started, in nanoseconds since the epoch: at a {@linkplain LeaseKeeper
-   * keep-alive}, or else at the write. An entry from a watch may lack the keep-alives.
+   * Returns when the TTL last started, in nanoseconds since the epoch: at the renewal of a
+   * lease, or else at the write. An entry from a watch may lack the renewals.
    *
    * @hidden
    */

@@ -98,7 +98,13 @@ public interface KeyValueStore extends AutoCloseable {
             Waiting.causeOf(failure) instanceof AlreadyExistsException
                 ? bucketAsync(config.name())
                 : CompletableFuture.failedStage(failure))
-        .whenComplete((bucket, failure) -> Futures.settle(result, bucket, failure));
+        .whenComplete((bucket, failure) -> {
+          if (failure == null) {
+            result.complete(bucket);
+          } else {
+            result.completeExceptionally(Waiting.causeOf(failure));
+          }
+        });
     return result;
   }
 

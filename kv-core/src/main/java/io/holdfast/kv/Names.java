@@ -1,5 +1,7 @@
 package io.holdfast.kv;
 
+import io.holdfast.kv.internal.Wildcards;
+import java.util.List;
 import io.holdfast.kv.internal.Excerpt;
 import java.nio.charset.StandardCharsets;
 
@@ -17,6 +19,12 @@ public final class Names {
 
   /** The maximum number of dot-separated tokens in a key. */
   public static final int MAX_KEY_TOKENS = 32;
+
+  /** The most filters of a listing or watch: about as many keys as fit into one request. */
+  public static final int MAX_FILTERS = 65_536;
+
+  /** The most filters with a wildcard, each of which a scan compares with every key. */
+  public static final int MAX_WILDCARD_FILTERS = 1_024;
 
   /** A description, for error messages, of the key characters that all clients support. */
   public static final String KEY_CHARACTERS =
@@ -172,5 +180,45 @@ public final class Names {
         || (c >= '0' && c <= '9')
         || c == '_'
         || c == '-';
+  }
+
+  /**
+   * Validates the filters of a listing, and their number.
+   *
+   * @param filters keys or wildcard patterns; none means all keys
+   * @return at least one filter
+   */
+  public static List<String> checkFilters(String... filters) {
+    return filters.length == 0 ? List.of(">") : checkFilters(List.of(filters));
+  }
+
+  /**
+   * Validates the filters of a listing or watch, and their number.
+   *
+   * @param filters keys or wildcard patterns
+   * @return an immutable copy
+   */
+  public static List<String> checkFilters(List<String> filters) {
+    checkCount(filters.size(), MAX_FILTERS, "key filters");
+    filters.forEach(Names::checkFilter);
+    if (filters.size() > MAX_WILDCARD_FILTERS) {
+      long count =
+          filters.stream().filter(each -> !Wildcards.literalPrefix(each).equals(each)).count();
+      checkCount(count, MAX_WILDCARD_FILTERS, "key filters with a wildcard");
+    }
+    return List.copyOf(filters);
+  }
+
+  private static void checkCount(long count, int limit, String what) {
+    if (count > limit) {
+      throw new InvalidArgumentException(
+          "a listing or watch has "
+              + count
+              + " "
+              + what
+              + ", and the limit is "
+              + limit
+              + ": use wider filters, or several requests");
+    }
   }
 }

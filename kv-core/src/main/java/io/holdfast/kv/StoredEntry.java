@@ -4,8 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An entry with the additional fields that the state machine needs. Immutable. To save memory,
- * readers receive this object rather than a copy. This is advanced API; applications use {@link
- * Entry}.
+ * readers receive this object rather than a copy.
  *
  * @hidden
  */

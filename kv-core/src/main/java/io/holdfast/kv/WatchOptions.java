@@ -1,6 +1,5 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.internal.ListingFilters;
 import java.util.List;
 
 /**
@@ -54,7 +53,7 @@ public record WatchOptions(List<String> filters, Start start, boolean markers, b
    * @throws InvalidArgumentException if there is no filter or one is invalid
    */
   public WatchOptions {
-    filters = ListingFilters.checked(filters);
+    filters = Names.checkFilters(filters);
     if (filters.isEmpty()) {
       throw new InvalidArgumentException(
           "a watch needs at least one key filter, such as \">\" for every key");

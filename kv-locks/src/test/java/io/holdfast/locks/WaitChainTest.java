@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +31,7 @@ class WaitChainTest {
   private static final Duration LONG = Duration.ofSeconds(25);
 
   private final ThreadScheduler scheduler = ThreadScheduler.create("wait-chain");
-  private final KeyValueStore store = InMemoryStore.open(scheduler);
+  private final KeyValueStore store = MemoryStore.open(scheduler);
   private final Locks one = Locks.on(store, LocksOptions.on(scheduler).owner("one"));
   private final Locks two = Locks.on(store, LocksOptions.on(scheduler).owner("two"));
   private final ExecutorService first = Executors.newSingleThreadExecutor();

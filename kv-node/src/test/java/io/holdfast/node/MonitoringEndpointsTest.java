@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.kv.store.MemoryStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -185,7 +186,7 @@ class MonitoringEndpointsTest {
 
   @Test
   void shouldNotBeReadyWhenTheStoreIsClosedOrTheNodeIsClosing() {
-    LocalStore store = InMemoryStore.open();
+    LocalStore store = MemoryStore.open();
     var pages =
         new MonitoringEndpoints(store, null, null, new NodeCertificates(null, null), () -> "");
     assertEquals(200, ready(pages).status());

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -70,7 +71,7 @@ class RecoveryTest {
   }
 
   private Entry populate() throws Exception {
-    return populate(InMemoryStore.open());
+    return populate(MemoryStore.open());
   }
 
   /** Checks the history and that the next write exceeds both parts of {@code before}. */

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -55,7 +56,7 @@ class WrongClockTest {
 
   @Test
   void shouldTakeANewIncarnationFromTheCorrectedClockInMemory() throws Exception {
-    try (var store = InMemoryStore.open(scheduler)) {
+    try (var store = MemoryStore.open(scheduler)) {
       long incarnation = createAfterWrongWrite(store);
 
       error = WEEK.negated();

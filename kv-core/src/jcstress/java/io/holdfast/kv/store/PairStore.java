@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** A store of two keys that every transaction makes equal. */
 final class PairStore {
-  private final LocalStore store = InMemoryStore.open(new InlineScheduler());
+  private final LocalStore store = MemoryStore.open(new InlineScheduler());
   private final Bucket bucket;
 
   PairStore() {

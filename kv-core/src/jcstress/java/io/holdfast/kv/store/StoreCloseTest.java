@@ -25,7 +25,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(expect = FORBIDDEN, desc = "never notified, or notified twice")
 @State
 public class StoreCloseTest {
-  private final LocalStore store = InMemoryStore.open(new InlineScheduler());
+  private final LocalStore store = MemoryStore.open(new InlineScheduler());
   private final AtomicInteger told = new AtomicInteger();
   private final Bucket bucket = newBucket();
 

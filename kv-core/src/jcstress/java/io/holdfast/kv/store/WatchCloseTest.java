@@ -28,7 +28,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 public class WatchCloseTest {
   private final AtomicInteger before = new AtomicInteger();
   private final AtomicInteger after = new AtomicInteger();
-  private final LocalStore store = InMemoryStore.open(new InlineScheduler());
+  private final LocalStore store = MemoryStore.open(new InlineScheduler());
   private final Watch watch = watchOfNewBucket();
 
   private Watch watchOfNewBucket() {

@@ -27,7 +27,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(expect = FORBIDDEN, desc = "an entry was lost, repeated or reordered, or calls overlapped")
 @State
 public class WatchDeliveryTest {
-  private final LocalStore store = InMemoryStore.open(new InlineScheduler());
+  private final LocalStore store = MemoryStore.open(new InlineScheduler());
   private final Bucket bucket = newBucket();
   private int calls;
   private long revisions;

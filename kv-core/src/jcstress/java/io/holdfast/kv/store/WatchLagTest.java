@@ -26,7 +26,7 @@ import org.openjdk.jcstress.infra.results.III_Result;
 @State
 public class WatchLagTest {
   private final InlineScheduler threads = new InlineScheduler();
-  private final LocalStore store = InMemoryStore.open(threads);
+  private final LocalStore store = MemoryStore.open(threads);
   private final DeferredExecutor callbacks = new DeferredExecutor();
   private final WatchDispatcher pump;
   private volatile int heard;

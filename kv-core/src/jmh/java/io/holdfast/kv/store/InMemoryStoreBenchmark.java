@@ -55,7 +55,7 @@ public class InMemoryStoreBenchmark {
     /** Opens the store. */
     @Setup
     public void open() {
-      store = InMemoryStore.open(scheduler, metered ? new SimpleMeterRegistry() : null);
+      store = MemoryStore.open(scheduler, metered ? new SimpleMeterRegistry() : null);
       bucket = store.createBucketAsync(BucketConfig.of("bench")).toCompletableFuture().join();
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public final class AuthorHeader {
   /** The name of the header, whose value is a {@link HeaderText}. */
-  public static final String NAME = "Holdfast-Author";
+  public static final String NAME = HeaderText.AUTHOR;
 
   private static final String LINE_END = "\r\n";
   private static final String VERSION_LINE = "NATS/1.0" + LINE_END;
@@ -24,11 +24,6 @@ public final class AuthorHeader {
   private static final int FRAME_BYTES = VERSION_LINE.length() + LINE_END.length();
 
   private AuthorHeader() {}
-
-  /** Returns the author in these headers. */
-  public static Optional<String> in(Headers headers) {
-    return headers.first(NAME).map(HeaderText::decode);
-  }
 
   /**
    * Returns whether a reader could take this header line for the author. Some NATS clients also end

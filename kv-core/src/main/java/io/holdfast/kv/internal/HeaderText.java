@@ -10,6 +10,9 @@ import java.util.HexFormat;
  * strip blanks at both ends, so other UTF-8 bytes are percent-encoded.
  */
 public final class HeaderText {
+  /** The header that names the user who wrote an entry. */
+  public static final String AUTHOR = "Holdfast-Author";
+
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private HeaderText() {}

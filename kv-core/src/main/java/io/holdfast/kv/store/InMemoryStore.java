@@ -1,5 +1,6 @@
 package io.holdfast.kv.store;
 
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.log.DirectLog;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens non-persistent, in-process stores for tests and experiments. */
 public final class InMemoryStore {
-  private static final String DESCRIPTION = "in memory";
-
   private InMemoryStore() {}
 
   /**
@@ -21,9 +20,8 @@ public final class InMemoryStore {
    *
    * @return the store, which stops those threads when closed
    */
-  public static LocalStore open() {
-    var scheduler = ThreadScheduler.create("holdfast-memory");
-    return open(scheduler, null, scheduler::close, failure -> {});
+  public static KeyValueStore open() {
+    return MemoryStore.open();
   }
 
   /**
@@ -33,8 +31,8 @@ public final class InMemoryStore {
    *     it
    * @return the store
    */
-  public static LocalStore open(Scheduler scheduler) {
-    return open(scheduler, null, () -> {}, failure -> {});
+  public static KeyValueStore open(Scheduler scheduler) {
+    return MemoryStore.open(scheduler);
   }
 
   /**
@@ -45,32 +43,7 @@ public final class InMemoryStore {
    * @param meters the registry, or null to disable metrics
    * @return the store
    */
-  public static LocalStore open(Scheduler scheduler, @Nullable MeterRegistry meters) {
-    return open(scheduler, meters, failure -> {});
-  }
-
-  /** Opens a store that calls {@code onFatal} after a failure has stopped it. */
-  @Internal
-  public static LocalStore open(
-      Scheduler scheduler, @Nullable MeterRegistry meters, Consumer<Throwable> onFatal) {
-    return open(scheduler, meters, () -> {}, onFatal);
-  }
-
-  private static LocalStore open(
-      Scheduler scheduler,
-      @Nullable MeterRegistry meters,
-      Runnable afterClose,
-      Consumer<Throwable> onFatal) {
-    var state = new StateMachine();
-    return new LogBackedStore(
-            DESCRIPTION,
-            DirectLog.open(state, scheduler, onFatal),
-            state,
-            scheduler,
-            LogBackedStore.DEFAULT_TIMEOUT,
-            CommandRules.DEFAULT,
-            meters,
-            afterClose)
-        .supervised();
+  public static KeyValueStore open(Scheduler scheduler, @Nullable MeterRegistry meters) {
+    return MemoryStore.open(scheduler, meters, failure -> {});
   }
 }

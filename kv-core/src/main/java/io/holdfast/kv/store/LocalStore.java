@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /**
  * A store whose state is in this process. Thread-safe.
  *
- * <p>The methods added to {@link KeyValueStore} are advanced API for building servers: raw
+ * <p>The methods added to {@link KeyValueStore} are for servers: raw
  * commands, read barriers and lock-free views. Their futures may complete on the apply thread, so
  * callbacks must never block.
  */

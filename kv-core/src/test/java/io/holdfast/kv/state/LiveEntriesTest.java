@@ -1,5 +1,6 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.Names;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +11,6 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.kv.internal.ListingFilters;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.Arrays;
 import java.util.List;
@@ -63,11 +63,11 @@ class LiveEntriesTest {
   @Test
   void shouldLimitTheFiltersOfListingsAndWatches() {
     String[] keys = IntStream.range(0, 65_537).mapToObj(i -> "k" + i).toArray(String[]::new);
-    assertEquals(65_536, ListingFilters.checked(Arrays.copyOf(keys, 65_536)).size());
-    assertEquals(1_024, ListingFilters.checked(wildcards(1_024)).size());
+    assertEquals(65_536, Names.checkFilters(Arrays.copyOf(keys, 65_536)).size());
+    assertEquals(1_024, Names.checkFilters(wildcards(1_024)).size());
 
-    assertRefused("the limit is 65536", () -> ListingFilters.checked(keys));
-    assertRefused("the limit is 1024", () -> ListingFilters.checked(wildcards(1_025)));
+    assertRefused("the limit is 65536", () -> Names.checkFilters(keys));
+    assertRefused("the limit is 1024", () -> Names.checkFilters(wildcards(1_025)));
     assertRefused(
         "the limit is 1024",
         () -> new WatchOptions(List.of(wildcards(1_025)), WatchOptions.Start.LATEST, true, true));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("G22")
 class WatchDispatcherTest {
   private final ManualScheduler time = new ManualScheduler();
-  private final LocalStore store = InMemoryStore.open(time);
+  private final LocalStore store = MemoryStore.open(time);
   private final RecordingListener listener = new RecordingListener();
   private Bucket bucket;
 

@@ -1,8 +1,8 @@
 package io.holdfast.net.extension;
 
+import io.holdfast.kv.Names;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyRange;
-import io.holdfast.kv.internal.ListingFilters;
 import io.holdfast.kv.internal.SimilarKeys;
 import io.holdfast.net.extension.internal.RangeJson;
 import io.holdfast.net.json.JsonBody;
@@ -19,7 +19,7 @@ import java.util.List;
 public record ListRequest(List<String> filters, boolean values, boolean history) {
   /** Copies and validates the filters. An empty list selects all keys. */
   public ListRequest {
-    filters = filters.isEmpty() ? List.of(">") : ListingFilters.checked(filters);
+    filters = filters.isEmpty() ? List.of(">") : Names.checkFilters(filters);
   }
 
   /** Encodes this request as JSON. */

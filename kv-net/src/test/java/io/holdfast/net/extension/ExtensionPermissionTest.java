@@ -1,5 +1,6 @@
 package io.holdfast.net.extension;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -220,7 +221,7 @@ class ExtensionPermissionTest {
     return List.of(new Condition.BucketAt(1), new Condition.LastMessageId(""));
   }
 
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final AtomicInteger clusterCalls = new AtomicInteger();
 
   @AfterEach

@@ -1,5 +1,6 @@
 package io.holdfast.net.extension;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.BucketConfig;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SeenCheckerTest {
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final CompletableFuture<Void> barrier = new CompletableFuture<>();
   private long incarnation;
   private boolean isolated;

@@ -1,5 +1,6 @@
 package io.holdfast.net.fuzz;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.extension.ExtensionService;
@@ -29,7 +30,7 @@ public final class FuzzServer implements AutoCloseable {
 
   private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
   private final ErrorLogCapture complaints;
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final ExecutorService readers = Executors.newSingleThreadExecutor();
   private final NatsServer server;
   private final long heapAtStart;

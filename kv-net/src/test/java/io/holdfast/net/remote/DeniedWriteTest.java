@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,7 +48,7 @@ class DeniedWriteTest {
       boolean transaction, String bucket, String key) throws Exception {
     var users = AccessRules.ofUsers(List.of(User.withPassword("app", "secret", RIGHTS)));
     var options = ServerOptions.builder().port(0).access(users).build();
-    try (var store = InMemoryStore.open();
+    try (var store = MemoryStore.open();
         var server =
             NatsServer.start(
                 options, store, new ExtensionService(store, Runnable::run, options.maxPayload()))) {

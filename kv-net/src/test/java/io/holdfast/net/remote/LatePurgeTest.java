@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the command that a server submits for a compaction. */
 @Timeout(60)
 class LatePurgeTest {
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
 
   @AfterEach
   void close() {

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 class LeaderFollowingTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  private final LocalStore state = InMemoryStore.open();
+  private final LocalStore state = MemoryStore.open();
   private final ExecutorService readers = Executors.newFixedThreadPool(2);
   private final NatsServer one = serve();
   private final NatsServer other = serve();

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bucket;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MovedConsumerTest {
   private static final List<String> KEYS = List.of("k.a", "k.b", "k.c");
 
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
   private final NatsServer server =
       NatsServer.start(ServerOptions.builder().port(0).build(), local);
   private final AtomicInteger consumers = new AtomicInteger();

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -43,7 +44,7 @@ class PlainServerTest {
 
   @BeforeEach
   void open() throws InterruptedException {
-    local = InMemoryStore.open();
+    local = MemoryStore.open();
     server = NatsServer.start(ServerOptions.builder().port(0).build(), local);
     url = "nats://127.0.0.1:" + server.address().getPort();
     store = RemoteStore.connect(RemoteFixture.optionsFor(url).build());

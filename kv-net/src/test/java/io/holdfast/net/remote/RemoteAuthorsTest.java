@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,7 +46,7 @@ class RemoteAuthorsTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
   private static final Bytes VALUE = Bytes.utf8("1");
 
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
   private volatile boolean upgraded = true;
   private NatsServer server;
   private KeyValueStore ann;

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
@@ -12,7 +13,7 @@ import java.util.concurrent.Executors;
 
 /** A store in memory behind a server on a free loopback port. */
 public final class RemoteFixture implements AutoCloseable {
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final ExecutorService readers = Executors.newFixedThreadPool(2);
   private NatsServer server;
 

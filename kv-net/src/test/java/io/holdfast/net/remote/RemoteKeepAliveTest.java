@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 class RemoteKeepAliveTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
   private final List<Command> submitted = new CopyOnWriteArrayList<>();
   private volatile boolean upgraded = true;
   private NatsServer server;

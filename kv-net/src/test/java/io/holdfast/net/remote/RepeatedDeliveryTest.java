@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bucket;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** nats-server 2.9.10 repeats an entry in place of one that is removed during a listing. */
 @Timeout(30)
 class RepeatedDeliveryTest {
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
   private NatsServer server;
   private KeyValueStore client;
 

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpareConnectionsTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  private final LocalStore state = InMemoryStore.open();
+  private final LocalStore state = MemoryStore.open();
   private final ExecutorService readers = Executors.newFixedThreadPool(2);
   private final List<AutoCloseable> opened = new ArrayList<>();
 

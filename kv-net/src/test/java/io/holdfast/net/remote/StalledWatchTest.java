@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bucket;
@@ -28,7 +29,7 @@ class StalledWatchTest {
   private static final List<String> STATE =
       List.of("PUT a@1=1", "PUT b@3=new", "DELETE c@5", "synced 5");
 
-  private final LocalStore local = InMemoryStore.open();
+  private final LocalStore local = MemoryStore.open();
   private final AtomicInteger consumers = new AtomicInteger();
   private final RecordedWatch events = new RecordedWatch();
   private NatsServer server;

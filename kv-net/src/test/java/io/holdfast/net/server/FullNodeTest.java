@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.BucketConfig;
@@ -33,7 +34,7 @@ class FullNodeTest {
   @Test
   void shouldDisconnectOnlyPlainClientsAndOnlyIfTheDiskIsFull() throws Exception {
     var clients = new HashMap<String, RawClient>();
-    try (LocalStore store = InMemoryStore.open();
+    try (LocalStore store = MemoryStore.open();
         var server = serve(store);
         var holdfast = connect(server)) {
       store.createBucket(BucketConfig.of("B"));

@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 
@@ -14,7 +15,7 @@ final class IdleServer {
             .maxConnections(Integer.MAX_VALUE)
             .maxPerAddress(Integer.MAX_VALUE)
             .build();
-    try (LocalStore store = InMemoryStore.open();
+    try (LocalStore store = MemoryStore.open();
         var server = NatsServer.start(options, store)) {
       System.out.println(server.address().getPort());
       while (System.in.read() >= 0) {

@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,7 @@ class IsolatedNodeTest {
   private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
   private volatile boolean isolated;
 
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final NatsServer server = serve();
 
   @AfterEach

@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.store.InMemoryStore;
@@ -47,7 +48,7 @@ class PongOrderTest {
     // Connections are assigned to event loops in turn, so the writer and the reader get different
     // ones.
     var options = ServerOptions.builder().port(0).ioThreads(2).build();
-    try (var store = InMemoryStore.open();
+    try (var store = MemoryStore.open();
         var server = NatsServer.start(options, store, holding);
         var reader = new RawClient(server.address().getPort()).connect();
         var writer = new RawClient(server.address().getPort()).connect()) {

@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.testkit.simulation.VirtualScheduler;
@@ -37,7 +38,7 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   public static ServerFixture start(UnaryOperator<ServerOptions.Builder> options) {
-    return new ServerFixture(InMemoryStore.open(), options);
+    return new ServerFixture(MemoryStore.open(), options);
   }
 
   /** Serves {@code store}, which is closed with this. */
@@ -47,7 +48,7 @@ public final class ServerFixture implements AutoCloseable {
 
   /** A store whose time, for expiry and windows, moves only by {@code time.advance(…)}. */
   public static ServerFixture inTimeOf(VirtualScheduler time) {
-    return of(InMemoryStore.open(time));
+    return of(MemoryStore.open(time));
   }
 
   public LocalStore store() {

@@ -1,5 +1,6 @@
 package io.holdfast.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.config.Audience;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 class EditOrderTest {
   @Test
   void shouldKeepTheOrderInAnEmbeddedStore() throws Exception {
-    try (var store = InMemoryStore.open()) {
+    try (var store = MemoryStore.open()) {
       check(store);
     }
   }
@@ -38,7 +39,7 @@ class EditOrderTest {
   @Test
   void shouldKeepTheOrderThroughAServer() throws Exception {
     var options = ServerOptions.builder().port(0).build();
-    try (var store = InMemoryStore.open();
+    try (var store = MemoryStore.open();
         var server =
             NatsServer.start(
                 options,

@@ -1,5 +1,6 @@
 package io.holdfast.server;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -129,7 +130,7 @@ class WriteOrderTest {
 
   private void check(long seed, List<KeyValueStore> stores, IntConsumer beforeRound)
       throws Exception {
-    Bucket model = open(InMemoryStore.open()).createBucket(BUCKET);
+    Bucket model = open(MemoryStore.open()).createBucket(BUCKET);
     var random = new Random(seed);
     var clients = new ArrayList<GeneratedWrites>();
     for (KeyValueStore store : stores) {

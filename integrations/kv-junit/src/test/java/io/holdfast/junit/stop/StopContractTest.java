@@ -1,5 +1,6 @@
 package io.holdfast.junit.stop;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.junit.stop.StopScenario.Stage;
 import io.holdfast.junit.stop.StopScenario.Stop;
 import io.holdfast.kv.KeyValueStore;
@@ -32,7 +33,7 @@ class StopContractTest {
 
   @TestFactory
   Stream<DynamicTest> shouldLeaveNoKeysInAnEmbeddedStoreAfterAnyKindOfStop() {
-    var store = InMemoryStore.open();
+    var store = MemoryStore.open();
     // Closing an embedded store leaves no store to check.
     return all(
             EnumSet.complementOf(EnumSet.of(Stop.STORE_CLOSE)),

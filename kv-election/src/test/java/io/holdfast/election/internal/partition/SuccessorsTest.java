@@ -1,5 +1,6 @@
 package io.holdfast.election.internal.partition;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SuccessorsTest {
   private static final Set<String> AWAITED = Set.of("é.1", "é.16", "é.39");
 
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private Bucket bucket;
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.holdfast.net.extension.internal;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class BackupSessionsTest {
   private final ThreadScheduler scheduler = ThreadScheduler.create("backup-test");
-  private final LocalStore store = InMemoryStore.open(scheduler);
+  private final LocalStore store = MemoryStore.open(scheduler);
 
   @AfterEach
   void close() {

@@ -1,5 +1,6 @@
 package io.holdfast.interop;
 
+import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.server.NatsServer;
@@ -44,7 +45,7 @@ interface Server extends AutoCloseable {
 
   /** Holdfast's own, over a store in memory that outlives its restarts. */
   final class InProcess implements Server {
-    private final LocalStore store = InMemoryStore.open();
+    private final LocalStore store = MemoryStore.open();
     private NatsServer server = listen(0);
 
     private NatsServer listen(int port) {

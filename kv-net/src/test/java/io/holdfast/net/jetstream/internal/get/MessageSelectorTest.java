@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream.internal.get;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class MessageSelectorTest {
   private static final StreamName STREAM = new StreamName("b");
 
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final Queue<Runnable> scans = new ArrayDeque<>();
   private boolean disconnected;
   private final Reply reply =

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream.internal.wire;
 
+import io.holdfast.kv.store.MemoryStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +31,7 @@ class ApiServiceTest {
                 (self, method, arguments) -> null);
     PrintStream before = System.err;
     long began = System.nanoTime();
-    try (var store = InMemoryStore.open()) {
+    try (var store = MemoryStore.open()) {
       var service =
           new ApiService(counts, store)
               .route(

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream.internal.consumer.feed;
 
+import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 @Tag("W126")
 class CursorFeedTest {
-  private final LocalStore store = InMemoryStore.open();
+  private final LocalStore store = MemoryStore.open();
   private final AtomicInteger signals = new AtomicInteger();
 
   private Bucket bucket;

@@ -5,7 +5,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.net.remote.ClusterClient;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -35,18 +35,18 @@ abstract class AdminCommand<T> implements Callable<Integer> {
     }
   }
 
-  RemoteCluster connect(ClientOptions options, ThreadScheduler scheduler)
+  ClusterClient connect(ClientOptions options, ThreadScheduler scheduler)
       throws InterruptedException {
     return options.cluster(scheduler);
   }
 
   /** Sends the request and waits for its result. */
-  T await(RemoteCluster cluster) throws InterruptedException {
+  T await(ClusterClient cluster) throws InterruptedException {
     return Waiting.on(request(cluster));
   }
 
   /** Returns the exit code for a printed result, explaining a failure on {@code err}. */
-  int exitCode(T outcome, RemoteCluster cluster, PrintWriter err) throws InterruptedException {
+  int exitCode(T outcome, ClusterClient cluster, PrintWriter err) throws InterruptedException {
     return ExitCode.DONE;
   }
 

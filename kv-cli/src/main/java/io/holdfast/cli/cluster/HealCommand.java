@@ -3,7 +3,7 @@ package io.holdfast.cli.cluster;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.cluster.ClusterControl;
-import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.net.remote.ClusterClient;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ final class HealCommand extends JoinTokenCommand {
 
   /** A node's usual command line may list only itself, or addresses that are no longer in use. */
   @Override
-  int exitCode(String token, RemoteCluster cluster, PrintWriter err) {
+  int exitCode(String token, ClusterClient cluster, PrintWriter err) {
     String command = "holdfast server --node " + node() + " --join " + token;
     if (json()) {
       err.println(Json.line(Map.of("command", command)));

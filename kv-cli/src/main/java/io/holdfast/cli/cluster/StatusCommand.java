@@ -20,7 +20,7 @@ import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.NodeFinding;
 import io.holdfast.kv.cluster.RestartReport;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.net.remote.ClusterClient;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,13 +52,13 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   private CompletionStage<List<String>> stores = CompletableFuture.completedFuture(List.of());
 
   @Override
-  RemoteCluster connect(ClientOptions options, ThreadScheduler scheduler)
+  ClusterClient connect(ClientOptions options, ThreadScheduler scheduler)
       throws InterruptedException {
     return options.anyCluster(scheduler);
   }
 
   @Override
-  ClusterStatus await(RemoteCluster cluster) throws InterruptedException {
+  ClusterStatus await(ClusterClient cluster) throws InterruptedException {
     if (check) {
       stores = cluster.conflictingStores();
     }
@@ -96,7 +96,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   }
 
   @Override
-  int exitCode(ClusterStatus status, RemoteCluster cluster, PrintWriter err)
+  int exitCode(ClusterStatus status, ClusterClient cluster, PrintWriter err)
       throws InterruptedException {
     if (!check) {
       return ExitCode.DONE;
@@ -143,7 +143,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
         .collect(Collectors.joining("; "));
   }
 
-  private String restartProblems(ClusterStatus status, RemoteCluster cluster, PrintWriter err)
+  private String restartProblems(ClusterStatus status, ClusterClient cluster, PrintWriter err)
       throws InterruptedException {
     var credentials = cluster.credentials();
     var problems = new ArrayList<String>();
@@ -166,7 +166,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   }
 
   /** Asks again, so that a typing error is also found by a node that is slow to read its files. */
-  private static List<RestartReport> restartReports(RemoteCluster cluster)
+  private static List<RestartReport> restartReports(ClusterClient cluster)
       throws InterruptedException {
     for (int request = 1; ; request++) {
       List<RestartReport> reports = Waiting.on(cluster.restartReports());

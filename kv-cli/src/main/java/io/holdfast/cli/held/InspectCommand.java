@@ -1,5 +1,6 @@
 package io.holdfast.cli.held;
 
+import io.holdfast.net.remote.ConnectedStore;
 import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.Bucket;
@@ -152,7 +153,7 @@ public abstract class InspectCommand implements Callable<Integer> {
   /** NATS and servers of 0.12.0 name none. */
   private static List<String> namedByServer(KeyValueStore store) throws InterruptedException {
     try {
-      return store instanceof RemoteStore remote && remote.capabilities().ownedKeys()
+      return store instanceof ConnectedStore remote && remote.capabilities().ownedKeys()
           ? Waiting.on(remote.lockBucketsAsync())
           : List.of();
     } catch (UnauthorisedException _) {

@@ -25,7 +25,7 @@ import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
-import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.net.remote.ClusterClient;
 import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** Returns false if the user may not read the nodes' status. */
-  private static boolean checkNodes(RemoteCluster cluster, Problems problems)
+  private static boolean checkNodes(ClusterClient cluster, Problems problems)
       throws InterruptedException {
     try {
       ClusterStatus status = Waiting.on(cluster.health());
@@ -129,7 +129,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static void checkCredentials(RemoteCluster cluster, Problems problems)
+  private static void checkCredentials(ClusterClient cluster, Problems problems)
       throws InterruptedException {
     try {
       problems.checkCredentials(Waiting.on(cluster.credentials()), Instant.now());
@@ -138,7 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static void checkQuota(RemoteCluster cluster, KeyValueStore store, Problems problems)
+  private static void checkQuota(ClusterClient cluster, KeyValueStore store, Problems problems)
       throws InterruptedException {
     try {
       problems.checkQuota(Waiting.on(cluster.quota()), listable(store));
@@ -177,7 +177,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static void checkLockDelays(
-      RemoteCluster cluster, StoreBuckets selected, Problems problems) throws InterruptedException {
+      ClusterClient cluster, StoreBuckets selected, Problems problems) throws InterruptedException {
     if (!selected.store().capabilities().ownedKeys()) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.support;
 
+import io.holdfast.net.remote.ClusterClient;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -94,18 +95,18 @@ public final class ClientOptions {
   }
 
   /** Connects to the server's cluster administration API. */
-  public RemoteCluster cluster(ThreadScheduler scheduler) throws InterruptedException {
+  public ClusterClient cluster(ThreadScheduler scheduler) throws InterruptedException {
     try {
-      return RemoteCluster.connect(options(scheduler).build(), scheduler);
+      return (ClusterClient) RemoteCluster.connect(options(scheduler).build(), scheduler);
     } catch (UnauthorisedException e) {
       throw login.explain(e);
     }
   }
 
   /** Connects like {@link #cluster}, even if the URLs lead to two stores. */
-  public RemoteCluster anyCluster(ThreadScheduler scheduler) throws InterruptedException {
+  public ClusterClient anyCluster(ThreadScheduler scheduler) throws InterruptedException {
     try {
-      return RemoteCluster.connectToAny(options(scheduler).build(), scheduler);
+      return (ClusterClient) RemoteCluster.connectToAny(options(scheduler).build(), scheduler);
     } catch (UnauthorisedException e) {
       throw login.explain(e);
     }

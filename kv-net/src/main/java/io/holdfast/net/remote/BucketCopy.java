@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Copies a bucket with its history and settings between two {@link RemoteStore}s, for {@code
+ * Copies a bucket with its history and settings between two remote stores, for {@code
  * holdfast kv copy}. Single-use.
  *
  * @hidden
@@ -62,16 +62,16 @@ public final class BucketCopy {
       List<String> warnings,
       List<String> gaps) {}
 
-  private final RemoteStore from;
-  private final RemoteStore to;
+  private final ConnectedStore from;
+  private final ConnectedStore to;
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Set<String> gaps = new LinkedHashSet<>();
   private long copied;
 
-  /** Prepares a copy between two stores from {@link RemoteStore#connect}. */
+  /** Prepares a copy between two stores from {@code RemoteStore.connect}. */
   public BucketCopy(KeyValueStore from, KeyValueStore to) {
-    this.from = (RemoteStore) from;
-    this.to = (RemoteStore) to;
+    this.from = (ConnectedStore) from;
+    this.to = (ConnectedStore) to;
   }
 
   /**

@@ -61,17 +61,7 @@ import java.util.function.Consumer;
  * <p>A change whose reply is lost is not retried. It fails with {@link IndeterminateException};
  * call {@link #status} to see whether it was applied.
  */
-public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCloseable {
-  private final ConnectionSettings settings;
-  private final Transport transport;
-  private final Requester requester;
-
-  private RemoteCluster(ConnectionSettings settings, Transport transport, Requester requester) {
-    this.settings = settings;
-    this.transport = transport;
-    this.requester = requester;
-  }
-
+public interface RemoteCluster extends ClusterControl, QuotaControl, AutoCloseable {
   /**
    * Connects to a cluster node, waiting up to the connect timeout for each server.
    *
@@ -83,10 +73,10 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    * @throws InvalidArgumentException if the URLs lead to two stores
    * @throws InterruptedException if interrupted; no connection is left open
    */
-  public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
+  static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
-    ConnectionSettings settings = options.connectionSettings();
-    return over(ReconnectingTransport.connect(settings), settings, scheduler);
+    ConnectionSettings settings = RemoteOptions.settingsOf(options);
+    return ClusterClient.over(ReconnectingTransport.connect(settings), settings, scheduler);
   }
 
   /**
@@ -99,105 +89,10 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    * @throws InterruptedException if interrupted; no connection is left open
    */
   @Internal
-  public static RemoteCluster connectToAny(RemoteOptions options, Scheduler scheduler)
+  static RemoteCluster connectToAny(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
-    ConnectionSettings settings = options.connectionSettings();
-    return over(ReconnectingTransport.connectToAny(settings), settings, scheduler);
-  }
-
-  private static RemoteCluster over(
-      Transport transport, ConnectionSettings settings, Scheduler scheduler) {
-    RemoteOptions options = settings.options();
-    var requester = new Requester(transport, scheduler, options, options.listener());
-    transport.addListener(requester);
-    return new RemoteCluster(settings, transport, requester);
-  }
-
-  @Override
-  public CompletableFuture<ClusterStatus> status() {
-    var message = new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> {}));
-    return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
-  }
-
-  /** {@return the status of the cluster, or of a standalone server as a cluster without an ID} */
-  @Internal
-  public CompletableFuture<ClusterStatus> health() {
-    var message =
-        new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> fields.flag("health", true)));
-    return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
-  }
-
-  /** {@return the credentials of the nodes that respond} */
-  @Internal
-  public CompletableFuture<List<NodeCredentials>> credentials() {
-    var message =
-        new Outgoing(
-            ClusterVerb.STATUS.subject(), body(fields -> fields.flag("credentials", true)));
-    return make(Call.read("check the certificates", message)).thenApply(ClusterReply::credentials);
-  }
-
-  /** {@return the links and files of the nodes that respond} */
-  @Internal
-  public CompletableFuture<List<RestartReport>> restartReports() {
-    var message =
-        new Outgoing(
-            ClusterVerb.STATUS.subject(), body(fields -> fields.flag(RestartJson.FIELD, true)));
-    return make(Call.read("check the nodes' links and files", message))
-        .thenApply(RestartJson::read);
-  }
-
-  /** {@return the configured addresses with their stores if these differ, within 2 s} */
-  @Internal
-  public CompletableFuture<List<String>> conflictingStores() {
-    return StoreSurvey.conflicts(settings);
-  }
-
-  /** {@return the findings of the nodes that respond} */
-  @Internal
-  public CompletableFuture<List<NodeFinding>> findings() {
-    var message =
-        new Outgoing(
-            ClusterVerb.STATUS.subject(), body(fields -> fields.flag(FindingsJson.FIELD, true)));
-    return make(Call.read("collect the nodes' findings", message)).thenApply(FindingsJson::read);
-  }
-
-  @Override
-  public CompletableFuture<String> add(String name, String address) {
-    return change(
-            ClusterVerb.ADD,
-            "add node '" + name + "'",
-            fields -> fields.text("node", name).text("address", address))
-        .thenApply(ClusterReply::token);
-  }
-
-  @Override
-  public CompletableFuture<Void> remove(String name) {
-    return change(ClusterVerb.REMOVE, name, "remove").thenApply(done -> null);
-  }
-
-  @Override
-  public CompletableFuture<Void> transfer(String name) {
-    return change(ClusterVerb.TRANSFER, name, "transfer leadership to").thenApply(done -> null);
-  }
-
-  @Override
-  public CompletableFuture<String> heal(String name) {
-    return change(ClusterVerb.HEAL, name, "heal").thenApply(ClusterReply::token);
-  }
-
-  @Override
-  public CompletableFuture<QuotaStatus> quota() {
-    return quota(Effect.READ, fields -> {});
-  }
-
-  @Override
-  public CompletableFuture<QuotaStatus> setQuota(long bytes) {
-    return quota(Effect.ONCE, fields -> fields.number("quota", bytes));
-  }
-
-  @Override
-  public CompletableFuture<QuotaStatus> resetQuota() {
-    return quota(Effect.ONCE, fields -> fields.flag("default", true));
+    ConnectionSettings settings = RemoteOptions.settingsOf(options);
+    return ClusterClient.over(ReconnectingTransport.connectToAny(settings), settings, scheduler);
   }
 
   /**
@@ -205,10 +100,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    *
    * @return the rest of the lock delay, or zero if it has ended or the server does not report it
    */
-  public CompletableFuture<Duration> lockDelay() {
-    return admin(ExtensionSubject.info(), "get the lock delay", Effect.READ, fields -> {})
-        .thenApply(reply -> Duration.ofMillis(InfoReply.read(reply).lockDelayMillis()));
-  }
+  CompletableFuture<Duration> lockDelay();
 
   /**
    * Reads the longer lock delay that a granted lease in the restored data gave to its bucket.
@@ -216,16 +108,7 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    * @param bucket the name of an existing bucket
    * @return the rest of that delay, or zero if there is none
    */
-  public CompletableFuture<Duration> lockDelay(String bucket) {
-    String subject = ExtensionSubject.of(ExtensionSubject.Verb.STATUS, Names.checkBucket(bucket));
-    return admin(subject, "get the lock delay", Effect.READ, fields -> {})
-        .thenApply(reply -> Duration.ofMillis(StatusReply.read(reply).lockDelayMillis()));
-  }
-
-  private CompletableFuture<QuotaStatus> quota(Effect effect, Consumer<JsonBody> content) {
-    String description = effect == Effect.READ ? "get the quota" : "set the quota";
-    return admin(AdminProtocol.QUOTA, description, effect, content).thenApply(AdminProtocol::quota);
-  }
+  CompletableFuture<Duration> lockDelay(String bucket);
 
   /**
    * Saves all buckets as of one instant, with every write acknowledged before this call. The data
@@ -237,106 +120,10 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
    * @throws IOException if the file cannot be written
    * @throws InterruptedException if interrupted
    */
-  public long backup(Path file, ProgressListener progress)
-      throws IOException, InterruptedException {
-    try (var draft = new BackupDraft(file)) {
-      JsonFields started =
-          Waiting.on(admin(AdminProtocol.BACKUP, "start a backup", Effect.READ, fields -> {}));
-      String id = started.text("id");
-      OutputStream sink = draft.sink();
-      long offset = 0;
-      for (Bytes chunk = chunk(id, 0); !chunk.isEmpty(); chunk = chunk(id, offset)) {
-        sink.write(chunk.toArray());
-        offset += chunk.length();
-        progress.update(offset, Math.max(offset, started.number("estimated_bytes")));
-      }
-      return draft.commit();
-    }
-  }
-
-  private Bytes chunk(String id, long offset) throws InterruptedException {
-    return Waiting.on(
-            admin(
-                AdminProtocol.BACKUP,
-                "read the backup",
-                Effect.READ,
-                fields -> fields.text("id", id).number("offset", offset)))
-        .bytes("data");
-  }
-
-  private CompletableFuture<JsonFields> admin(
-      String subject, String description, Effect effect, Consumer<JsonBody> content) {
-    var message = new Outgoing(subject, body(content));
-    return make(
-        new Call(description, Lane.NORMAL, effect, left -> message),
-        "cannot " + description + ": this needs a newer Holdfast server");
-  }
-
-  private CompletableFuture<JsonFields> change(ClusterVerb verb, String name, String description) {
-    return change(verb, description + " node '" + name + "'", fields -> fields.text("node", name));
-  }
-
-  private CompletableFuture<JsonFields> change(
-      ClusterVerb verb, String description, Consumer<JsonBody> content) {
-    var message = new Outgoing(verb.subject(), body(content));
-    return make(new Call(description, Lane.NORMAL, Effect.ONCE, left -> message));
-  }
-
-  private static Bytes body(Consumer<JsonBody> content) {
-    return JsonBody.of(fields -> {
-      fields.number("v", Version.CURRENT);
-      content.accept(fields);
-    });
-  }
-
-  private CompletableFuture<JsonFields> make(Call call) {
-    return make(
-        call,
-        "this server is not a cluster node, or its version does not support cluster requests");
-  }
-
-  private CompletableFuture<JsonFields> make(Call call, String unsupported) {
-    var fields = requester.send(call).thenApply(reply -> result(reply, unsupported));
-    ApiFutures futures = requester.futures();
-    return (call.effect() == Effect.READ ? futures.read(fields) : futures.write(fields))
-        .toCompletableFuture();
-  }
-
-  private static JsonFields result(Reply reply, String unsupported) {
-    if (reply.isNoResponders()) {
-      throw new NotFoundException(unsupported);
-    }
-    reply
-        .error()
-        .ifPresent(error -> {
-          throw failure(error);
-        });
-    return reply.result();
-  }
-
-  private static HoldfastException failure(WireError error) {
-    String detail = error.description();
-    if (error.errCode() == ErrorCode.FORBIDDEN.number()) {
-      return new UnauthorisedException(detail);
-    }
-    if (error.errCode() == ErrorCode.BUCKET_NOT_FOUND.number()) {
-      return new NotFoundException(detail);
-    }
-    if (WireErrors.isOverload(error)) {
-      return new OverloadedException(detail);
-    }
-    if (WireErrors.isRetryable(error)) {
-      return new UnavailableException(detail);
-    }
-    return WireErrors.isIndeterminate(error)
-        ? new IndeterminateException(detail)
-        : new InvalidArgumentException(detail);
-  }
+  long backup(Path file, ProgressListener progress)
+      throws IOException, InterruptedException;
 
   /** Closes the connection. Idempotent. */
   @Override
-  public void close() {
-    requester.close();
-    transport.close();
-  }
+  void close();
 }

@@ -141,12 +141,22 @@ public final class RemoteOptions {
     return values.connectInBackground;
   }
 
-  /** Creates the metrics listener for one connection. */
-  RemoteListener listener() {
-    var registry = values.meters;
-    return registry == null
-        ? RemoteListener.NONE
-        : new RemoteMeters(registry, values.connectionName);
+  /** {@return the registry for the client's meters, if any} */
+  public Optional<MeterRegistry> meters() {
+    return Optional.ofNullable(values.meters);
+  }
+
+  /** Creates the settings of a connection, which include the secrets that no getter exposes. */
+  static ConnectionSettings settingsOf(RemoteOptions options) {
+    Optional<SSLContext> tls = options.tls();
+    return new ConnectionSettings(
+        options,
+        options.values.servers,
+        options.redactedUrls(),
+        options.login(),
+        tls,
+        options.values.tlsFirst,
+        tls.isPresent() && !options.values.customTls);
   }
 
   /** Returns the configured credentials, or else those of the first URL that has any. */
@@ -161,18 +171,6 @@ public final class RemoteOptions {
     return context == null && values.servers.stream().anyMatch(ServerUrl::encrypted)
         ? Optional.of(ClientTls.SYSTEM.context())
         : Optional.ofNullable(context);
-  }
-
-  ConnectionSettings connectionSettings() {
-    Optional<SSLContext> tls = tls();
-    return new ConnectionSettings(
-        this,
-        values.servers,
-        redactedUrls(),
-        login(),
-        tls,
-        values.tlsFirst,
-        tls.isPresent() && !values.customTls);
   }
 
   @Override

@@ -184,7 +184,7 @@ class BucketCopyTest {
           new Outgoing(
               "$JS.API.STREAM.CREATE.KV_B",
               Bytes.utf8("{\"name\":\"KV_B\",\"subjects\":[\"$KV.B.>\"]}"));
-      Waiting.on(((RemoteStore) nats).requester().send(Call.read("create a stream", create)));
+      Waiting.on(((ConnectedStore) nats).requester().send(Call.read("create a stream", create)));
       Bucket source = nats.bucket("B");
       for (int i = 0; i < 3; i++) {
         source.put("a", "v" + i);
@@ -202,8 +202,8 @@ class BucketCopyTest {
   private static KeyValueStore lossy(RemoteFixture server) throws InterruptedException {
     var options = RemoteFixture.optionsFor(server.url()).build();
     var writes = new AtomicInteger();
-    return RemoteStore.over(
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+    return ConnectedStore.over(
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public CompletionStage<Incoming> request(Outgoing message) {
             CompletionStage<Incoming> lost =

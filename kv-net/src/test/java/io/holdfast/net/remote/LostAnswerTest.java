@@ -190,8 +190,8 @@ class LostAnswerTest {
     var options =
         RemoteFixture.optionsFor(proxy.url()).requestTimeout(Duration.ofMillis(700)).build();
     var link =
-        new InterceptingTransport(ReconnectingTransport.connect(options.connectionSettings()));
-    try (var impatient = RemoteStore.over(link, options)) {
+        new InterceptingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options)));
+    try (var impatient = ConnectedStore.over(link, options)) {
       var sending = new CountDownLatch(1);
       link.beforeNext(
           "$JS.API.STREAM.UPDATE.",

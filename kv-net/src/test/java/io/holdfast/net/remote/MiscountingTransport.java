@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** A real transport whose deliveries report one more pending message than there is. */
 final class MiscountingTransport extends ForwardingTransport {
   MiscountingTransport(RemoteOptions options) throws InterruptedException {
-    super(ReconnectingTransport.connect(options.connectionSettings()));
+    super(ReconnectingTransport.connect(RemoteOptions.settingsOf(options)));
   }
 
   @Override

@@ -93,7 +93,7 @@ class MovedConsumerTest {
             .watchHeartbeat(Duration.ofMinutes(1))
             .build();
     var transport =
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public String serverVersion() {
             return "2.9.10";
@@ -118,7 +118,7 @@ class MovedConsumerTest {
                     : message -> receiver.accept(nothingPending(message)));
           }
         };
-    client = RemoteStore.over(transport, options);
+    client = ConnectedStore.over(transport, options);
     return client.bucket("B");
   }
 

@@ -41,14 +41,14 @@ class NatsServerDigestTest {
     server = NatsServerProcess.startOrSkip(directory);
     var options = RemoteFixture.optionsFor(server.url()).build();
     var counting =
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public Subscription subscribe(String to, Consumer<Incoming> receiver) {
             listings.incrementAndGet();
             return super.subscribe(to, receiver);
           }
         };
-    store = RemoteStore.over(counting, options);
+    store = ConnectedStore.over(counting, options);
   }
 
   @AfterEach

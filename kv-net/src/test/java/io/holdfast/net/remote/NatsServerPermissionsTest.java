@@ -36,10 +36,10 @@ class NatsServerPermissionsTest {
   void shouldReceiveRepliesAgainAfterPermissionsAreCorrected() throws Exception {
     try (var server = NatsServerProcess.startByFileOrSkip(permit(">"))) {
       var options = RemoteFixture.optionsFor(server.url()).user("app", "s3cret").build();
-      Transport link = ReconnectingTransport.connect(options.connectionSettings());
+      Transport link = ReconnectingTransport.connect(RemoteOptions.settingsOf(options));
       var refusals = new Refusals(2, link);
       link.addListener(refusals);
-      try (var store = RemoteStore.over(link, options)) {
+      try (var store = ConnectedStore.over(link, options)) {
         Bucket bucket = store.createBucket(BucketConfig.of("B"));
         bucket.put("k", "v");
 
@@ -111,9 +111,9 @@ authorization { users = [{user: app, password: p, permissions: {publish: ["$JS.>
     try (var server = NatsServerProcess.startByFileOrSkip(file)) {
       var options =
           RemoteFixture.optionsFor(server.url()).user("app", "p").jetStreamDomain("hub").build();
-      Transport link = ReconnectingTransport.connect(options.connectionSettings());
+      Transport link = ReconnectingTransport.connect(RemoteOptions.settingsOf(options));
       link.route(true).subscribe("$HOLDFAST.>", unanswered -> {});
-      try (var store = RemoteStore.over(link, options)) {
+      try (var store = ConnectedStore.over(link, options)) {
         store.createBucket(BucketConfig.of("B")).put("k", "v");
         assertEquals(List.of("k"), store.bucket("B").keys().items());
         request(

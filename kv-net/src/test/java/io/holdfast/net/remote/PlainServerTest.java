@@ -95,7 +95,7 @@ class PlainServerTest {
     Bucket rival = local.bucket("B");
     var options = RemoteFixture.optionsFor(url).attemptTimeout(Duration.ofSeconds(30)).build();
     var contended =
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public CompletionStage<Incoming> request(Outgoing message) {
             return message.subject().equals("$KV.B.k")
@@ -107,7 +107,7 @@ class PlainServerTest {
           }
         };
 
-    try (var client = RemoteStore.over(contended, options)) {
+    try (var client = ConnectedStore.over(contended, options)) {
       Bucket busy = client.bucket("B");
       var exists = assertThrows(AlreadyExistsException.class, () -> busy.create("k", Bytes.EMPTY));
       assertEquals("k", exists.key());
@@ -138,7 +138,7 @@ class PlainServerTest {
     bucket.put("b", "2");
     var options = RemoteFixture.optionsFor(url).watchHeartbeat(Duration.ofMinutes(1)).build();
 
-    try (var miscounted = RemoteStore.over(new MiscountingTransport(options), options)) {
+    try (var miscounted = ConnectedStore.over(new MiscountingTransport(options), options)) {
       assertEquals(List.of("a", "b"), miscounted.bucket("B").keys().items());
     }
   }

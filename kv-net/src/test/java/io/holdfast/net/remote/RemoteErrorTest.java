@@ -49,7 +49,7 @@ class RemoteErrorTest {
               .maxInFlight(maxInFlight)
               .breaker(new RemoteOptions.BreakerOptions(2, 50, Duration.ofSeconds(2)))
               .build();
-      bucket = RemoteStore.over(link, options).bucket("b");
+      bucket = ConnectedStore.over(link, options).bucket("b");
     }
 
     void call(Supplier<CompletionStage<?>> call) {

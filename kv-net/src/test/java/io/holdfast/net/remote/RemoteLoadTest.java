@@ -55,8 +55,8 @@ class RemoteLoadTest {
             .maxInFlight(200)
             .build();
     store =
-        RemoteStore.over(
-            new ObservedLink(ReconnectingTransport.connect(options.connectionSettings())), options);
+        ConnectedStore.over(
+            new ObservedLink(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))), options);
     local = server.local().createBucket(BucketConfig.of("b"));
     remote = store.bucket("b");
   }

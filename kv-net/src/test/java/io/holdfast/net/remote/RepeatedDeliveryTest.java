@@ -91,7 +91,7 @@ class RepeatedDeliveryTest {
             .watchHeartbeat(Duration.ofMinutes(1))
             .build();
     var transport =
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public CompletionStage<Incoming> request(Outgoing message) {
             return answerInfo || !message.subject().contains(".CONSUMER.INFO.")
@@ -112,7 +112,7 @@ class RepeatedDeliveryTest {
                 });
           }
         };
-    client = RemoteStore.over(transport, options);
+    client = ConnectedStore.over(transport, options);
     return client.bucket("B");
   }
 

@@ -71,14 +71,14 @@ class StalledWatchTest {
             : NatsServer.start(serving, local);
     var options = RemoteOptions.to("nats://127.0.0.1:" + server.address().getPort()).build();
     var transport =
-        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+        new ForwardingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))) {
           @Override
           public Subscription subscribe(String to, Consumer<Incoming> receiver) {
             return super.subscribe(
                 to, consumers.incrementAndGet() == 1 ? disturbed(behavior, receiver) : receiver);
           }
         };
-    client = RemoteStore.over(transport, options);
+    client = ConnectedStore.over(transport, options);
     return client.bucket("B");
   }
 

@@ -153,12 +153,12 @@ class WatchResumeTest {
     int entries = longer ? 4 : 2;
     var options = RemoteFixture.optionsFor(proxy.url()).build();
     var link =
-        new InterceptingTransport(ReconnectingTransport.connect(options.connectionSettings()));
+        new InterceptingTransport(ReconnectingTransport.connect(RemoteOptions.settingsOf(options)));
     local.put("k1", "old");
     local.put("k2", "old");
     local.put("k3", "old");
     var heard = new RecordedWatch();
-    try (var interposed = RemoteStore.over(link, options);
+    try (var interposed = ConnectedStore.over(link, options);
         var watch = interposed.bucket("B").watch(WatchOptions.all(), heard)) {
       assertEquals("synced 3", heard.next(4).get(3));
       var replaced = new CompletableFuture<Void>();

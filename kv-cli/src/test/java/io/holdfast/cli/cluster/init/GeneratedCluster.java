@@ -1,5 +1,6 @@
 package io.holdfast.cli.cluster.init;
 
+import io.holdfast.net.remote.ClusterClient;
 import io.holdfast.cli.CommandOutput;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.KeyValueStore;
@@ -88,7 +89,7 @@ public record GeneratedCluster(Path directory, String host) {
     for (HoldfastNode node : nodes) {
       try (var scheduler = ThreadScheduler.create("reports");
           var remote =
-              RemoteCluster.connect(options(node, "admin", password("admin")), scheduler)) {
+              (ClusterClient) RemoteCluster.connect(options(node, "admin", password("admin")), scheduler)) {
         Eventually.until(
             Duration.ofSeconds(60),
             "every node's report",

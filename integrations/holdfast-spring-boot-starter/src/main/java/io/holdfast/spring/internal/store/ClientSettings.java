@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.store;
 
+import io.holdfast.net.remote.ConnectedStore;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnauthorisedException;
@@ -66,7 +67,7 @@ public final class ClientSettings {
     } catch (UnavailableException e) {
       throw says(e, UNTRUSTED) ? new UnavailableException(e.getMessage() + ". " + CA, e) : e;
     }
-    if (!(store instanceof RemoteStore)) {
+    if (!(store instanceof ConnectedStore)) {
       // The store connects in the background. Until then, each call fails with the reason.
       var _ =
           store

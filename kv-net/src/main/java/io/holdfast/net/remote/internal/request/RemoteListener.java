@@ -1,5 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
+import io.holdfast.net.remote.RemoteMeters;
+import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,13 @@ import org.jspecify.annotations.Nullable;
 public interface RemoteListener {
   /** A listener that ignores all events. */
   RemoteListener NONE = new RemoteListener() {};
+
+  /** Creates the listener for one connection, which records meters if the options ask for them. */
+  static RemoteListener of(RemoteOptions options) {
+    return options.meters().isEmpty()
+        ? NONE
+        : new RemoteMeters(options.meters().get(), options.connectionName());
+  }
 
   /** Called when the store is ready. The arguments may be queried until it closes. */
   default void opened(Transport transport, Requester requester, IntSupplier openWatches) {}

@@ -38,7 +38,6 @@ public final class AccessRules {
   private final @Nullable User tokenUser;
   private final boolean byCertificate;
   private final Duration timeout;
-  private final int maxBcryptCost;
 
   private AccessRules(
       Map<String, User> users,
@@ -51,17 +50,6 @@ public final class AccessRules {
     this.tokenUser = tokenUser;
     this.byCertificate = byCertificate;
     this.timeout = timeout;
-    this.maxBcryptCost =
-        tokenUser == null
-            ? Stream.concat(users.values().stream(), previous.values().stream())
-                .mapToInt(AccessRules::cost)
-                .max()
-                .orElse(0)
-            : cost(tokenUser);
-  }
-
-  private static int cost(User user) {
-    return user.proof() instanceof Proof.Password password ? password.secret().cost() : 0;
   }
 
   /**
@@ -140,66 +128,6 @@ public final class AccessRules {
     return new AccessRules(users, changed, tokenUser, byCertificate, timeout);
   }
 
-  /**
-   * {@return a digest of the users, their rights and their password hashes} It omits plain-text
-   * passwords, which could be guessed from it.
-   */
-  @Internal
-  public String digest() {
-    String text =
-        Stream.of(users.values().stream(), previous.values().stream(), Stream.ofNullable(tokenUser))
-            .flatMap(
-                group -> Stream.concat(group.map(AccessRules::describe).sorted(), Stream.of("")))
-            .collect(Collectors.joining("\n"));
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash, 0, 8);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
-
-  private static String describe(User user) {
-    String hash =
-        user.proof() instanceof Proof.Password password && password.secret().isSlow()
-            ? new String(password.secret().bytes(), StandardCharsets.UTF_8)
-            : "";
-    Permissions rights = user.permissions();
-    return user.name()
-        + hash
-        + Stream.of(rights.publish(), rights.subscribe())
-            .flatMap(rules -> Stream.of(rules.allow(), rules.deny()))
-            .map(TreeSet::new)
-            .toList();
-  }
-
-  /**
-   * {@return whether a client logged in with its user's previous password}
-   *
-   * @param identity the client's identity
-   */
-  @Internal
-  public boolean isPrevious(Identity identity) {
-    User before = previous.get(canonical(identity.name()));
-    return before != null && before.identity().equals(identity);
-  }
-
-  /** Returns the user once for each of its passwords, the current one first. */
-  List<User> withPasswords(String name) {
-    return (tokenUser == null
-            ? Stream.of(users, previous)
-                .flatMap(each -> Stream.ofNullable(each.get(canonical(name))))
-            : Stream.of(tokenUser))
-        .filter(user -> user.proof() instanceof Proof.Password)
-        .toList();
-  }
-
-  /** Returns how many passwords a user can have under these rules. */
-  int maxPasswords() {
-    return previous.isEmpty() ? 1 : 2;
-  }
-
   /** {@return whether clients must authenticate} */
   public boolean requireLogin() {
     return !users.isEmpty() || tokenUser != null;
@@ -215,60 +143,39 @@ public final class AccessRules {
     return timeout;
   }
 
-  boolean mapCertificates() {
+  /** {@return whether users are identified by the names in their TLS client certificates} */
+  public boolean mapsCertificates() {
     return byCertificate;
   }
 
-  @Nullable User tokenUser() {
+  /** {@return the users, or none if clients present a token or nothing} */
+  public List<User> users() {
+    return List.copyOf(users.values());
+  }
+
+  /** {@return the user as which clients with the token act, or null if there is no token} */
+  public @Nullable User tokenUser() {
     return tokenUser;
   }
 
-  /** Returns the user with this name, or null. */
-  @Nullable User user(String name) {
+  /**
+   * Finds a user.
+   *
+   * @param name its name
+   * @return the user, or null
+   */
+  public @Nullable User user(String name) {
     return users.get(canonical(name));
   }
 
-  /** Returns the user for the first name that has one, or null. */
-  @Nullable User firstOf(List<String> names) {
-    for (String name : names) {
-      User user = user(name);
-      if (user != null) {
-        return user;
-      }
-    }
-    return null;
-  }
-
-  /** Returns the hashed passwords or token. */
-  List<Secret> hashes() {
-    var hashes = new ArrayList<Secret>();
-    var all = new ArrayList<>(tokenUser == null ? users.values() : List.of(tokenUser));
-    all.addAll(previous.values());
-    for (User user : all) {
-      if (user.proof() instanceof Proof.Password password && password.secret().isSlow()) {
-        hashes.add(password.secret());
-      }
-    }
-    return hashes;
-  }
-
-  /** Returns the highest bcrypt cost of any password, or 0 if none is hashed. */
-  int maxBcryptCost() {
-    return maxBcryptCost;
-  }
-
-  /** Returns whether an authenticated client would still be accepted, with the same permissions. */
-  boolean stillAccepts(Identity identity) {
-    if (!requireLogin()) {
-      return identity.equals(Identity.ANYONE);
-    }
-    User now = tokenUser == null ? user(identity.name()) : tokenUser;
-    if (now == null || !now.permissions().equals(identity.permissions())) {
-      return false;
-    }
-    return identity.proof() instanceof Proof.Certificate
-        ? byCertificate && now.name().equals(identity.name())
-        : !byCertificate && (now.identity().equals(identity) || isPrevious(identity));
+  /**
+   * Finds a user as it was before its password changed.
+   *
+   * @param name its name
+   * @return the user with its {@linkplain #previousPassword previous password}, or null
+   */
+  public @Nullable User previousUser(String name) {
+    return previous.get(canonical(name));
   }
 
   /** Normalizes X.500 distinguished names, which have several equivalent spellings. */

@@ -36,9 +36,9 @@ public final class Gate implements AutoCloseable {
   private static final Duration MAX_HANDSHAKE_WAIT = Duration.ofSeconds(5);
 
   /** Logins share a check only under the same rules, which are compared by identity. */
-  private record Credentials(AccessRules rules, Bytes fingerprint) {}
+  private record Credentials(Accounts accounts, Bytes fingerprint) {}
 
-  private volatile AccessRules rules;
+  private volatile Accounts accounts;
   private final PendingLogins hashes =
       new PendingLogins(new LoginExecutor(CHECK_THREADS, Duration.ofMillis(100), MAX_CHECK_WAIT));
 
@@ -60,13 +60,13 @@ public final class Gate implements AutoCloseable {
    * @param rules the initial rules
    */
   public Gate(AccessRules rules) {
-    this.rules = rules;
-    verified.configure(rules.hashes());
+    this.accounts = new Accounts(rules);
+    verified.configure(accounts.hashes());
   }
 
   /** {@return the current rules} */
   public AccessRules rules() {
-    return rules;
+    return accounts.rules();
   }
 
   /**
@@ -75,8 +75,9 @@ public final class Gate implements AutoCloseable {
    * @param changed the new rules
    */
   public synchronized void rules(AccessRules changed) {
-    verified.configure(changed.hashes());
-    rules = changed;
+    var next = new Accounts(changed);
+    verified.configure(next.hashes());
+    accounts = next;
   }
 
   /**
@@ -85,7 +86,7 @@ public final class Gate implements AutoCloseable {
    */
   @Internal
   public ClusterLink share(ClusterLink link, ScheduledExecutorService timer) {
-    var sharing = new LoginSharing(link, verified, this::rules);
+    var sharing = new LoginSharing(link, verified, () -> accounts);
     var _ = timer.scheduleWithFixedDelay(sharing::poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
     return sharing;
   }
@@ -97,7 +98,7 @@ public final class Gate implements AutoCloseable {
    * @return whether the client may stay connected
    */
   public boolean mayStay(Identity identity) {
-    return rules.stillAccepts(identity);
+    return identity.isAcceptedBy(rules());
   }
 
   /** {@return the number of rejected logins so far} */
@@ -126,7 +127,7 @@ public final class Gate implements AutoCloseable {
    * @param busy runs instead, on the calling thread, if the check would wait too long
    */
   public void check(Login login, BooleanSupplier waiting, Consumer<Verdict> answer, Runnable busy) {
-    AccessRules current = rules;
+    Accounts current = accounts;
     Identity known = authenticateFast(current, login);
     if (known != null) {
       answer.accept(new Verdict.Admitted(known));
@@ -144,7 +145,7 @@ public final class Gate implements AutoCloseable {
     Supplier<@Nullable Identity> check =
         () -> {
           User user = authenticateSlow(current, login);
-          return user == null ? null : user.identity();
+          return user == null ? null : Identity.of(user);
         };
     boolean queued =
         login.nkey().isEmpty()
@@ -161,31 +162,31 @@ public final class Gate implements AutoCloseable {
     return handshakes.offer(from, step);
   }
 
-  private Credentials credentials(AccessRules current, Login login) {
-    String user = current.tokenUser() == null ? login.user() : "";
+  private Credentials credentials(Accounts current, Login login) {
+    String user = current.rules().tokenUser() == null ? login.user() : "";
     return new Credentials(current, verified.fingerprint(user, presented(current, login)));
   }
 
   /** Returns the identity if it can be established without a slow check, otherwise null. */
-  private @Nullable Identity authenticateFast(AccessRules current, Login login) {
-    if (!current.requireLogin()) {
+  private @Nullable Identity authenticateFast(Accounts current, Login login) {
+    if (!current.rules().requireLogin()) {
       return Identity.ANYONE;
     }
     if (login.other()) {
       return null;
     }
-    if (current.mapCertificates()) {
+    if (current.rules().mapsCertificates()) {
       User user = current.firstOf(login.certificateNames());
       return user == null
           ? null
           : new Identity(user.name(), user.permissions(), new Proof.Certificate());
     }
     User user = login.nkey().isEmpty() ? withoutHashing(current, login) : null;
-    return user == null ? null : user.identity();
+    return user == null ? null : Identity.of(user);
   }
 
   /** Returns the user if its password is in plain text or has been verified before. */
-  private @Nullable User withoutHashing(AccessRules current, Login login) {
+  private @Nullable User withoutHashing(Accounts current, Login login) {
     String presented = presented(current, login);
     for (User user : current.withPasswords(login.user())) {
       if (user.proof() instanceof Proof.Password known) {
@@ -202,15 +203,15 @@ public final class Gate implements AutoCloseable {
    * If any password is hashed, wrong passwords and unknown users also take the slow path, so that
    * response times reveal nothing.
    */
-  private static boolean needsSlowCheck(AccessRules current, Login login) {
+  private static boolean needsSlowCheck(Accounts current, Login login) {
     return !login.other()
-        && !current.mapCertificates()
+        && !current.rules().mapsCertificates()
         && (!login.nkey().isEmpty() || current.maxBcryptCost() > 0);
   }
 
-  private @Nullable User authenticateSlow(AccessRules current, Login login) {
+  private @Nullable User authenticateSlow(Accounts current, Login login) {
     if (!login.nkey().isEmpty()) {
-      User user = current.user(login.nkey());
+      User user = current.rules().user(login.nkey());
       return user != null
               && user.proof() instanceof Proof.Key known
               && known.key().verify(login.nonce(), login.signature())
@@ -249,8 +250,8 @@ public final class Gate implements AutoCloseable {
     return hashWork.get();
   }
 
-  private static String presented(AccessRules current, Login login) {
-    return current.tokenUser() == null ? login.password() : login.token();
+  private static String presented(Accounts current, Login login) {
+    return current.rules().tokenUser() == null ? login.password() : login.token();
   }
 
   private Verdict refusal(Login login) {

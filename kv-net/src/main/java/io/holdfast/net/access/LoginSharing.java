@@ -33,16 +33,16 @@ final class LoginSharing implements ClusterLink {
    * @param run identifies the start of the peer, which numbers its entries anew
    * @param rules the local rules then, because entries for unknown hashes were dropped
    */
-  private record Position(long run, long last, AccessRules rules) {}
+  private record Position(long run, long last, Accounts rules) {}
 
   private final ClusterLink link;
   private final VerifiedSecretCache cache;
-  private final Supplier<AccessRules> rules;
+  private final Supplier<Accounts> rules;
   private final long run = ThreadLocalRandom.current().nextLong();
   private final Map<String, Position> positions = new ConcurrentHashMap<>();
   private final Set<String> asking = ConcurrentHashMap.newKeySet();
 
-  LoginSharing(ClusterLink link, VerifiedSecretCache cache, Supplier<AccessRules> rules) {
+  LoginSharing(ClusterLink link, VerifiedSecretCache cache, Supplier<Accounts> rules) {
     this.link = link;
     this.cache = cache;
     this.rules = rules;
@@ -50,7 +50,7 @@ final class LoginSharing implements ClusterLink {
 
   /** Asks each peer for its new entries. A failed request is made up for by the next. */
   void poll() {
-    AccessRules current = rules.get();
+    Accounts current = rules.get();
     if (current.maxBcryptCost() == 0) {
       return;
     }
@@ -66,7 +66,7 @@ final class LoginSharing implements ClusterLink {
     }
   }
 
-  private byte[] request(String peer, AccessRules current) {
+  private byte[] request(String peer, Accounts current) {
     Position known = positions.get(peer);
     var out = new BinaryWriter(24);
     out.u8(KIND);
@@ -94,7 +94,7 @@ final class LoginSharing implements ClusterLink {
     return out.toArray();
   }
 
-  private Position merge(byte[] response, AccessRules askedWith) {
+  private Position merge(byte[] response, Accounts askedWith) {
     var in = new BinaryReader("verified logins", ByteBuffer.wrap(response));
     var position = new Position(in.fixed64(), in.varint(), askedWith);
     in.list(() -> new Entry(in.bytes(), in.bytes(), in.bytes())).stream()

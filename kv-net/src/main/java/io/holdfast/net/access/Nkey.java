@@ -29,8 +29,14 @@ public record Nkey(String text) {
     NkeyCodec.decode(text, NkeyCodec.USER, KEY_BYTES);
   }
 
-  /** Verifies this key's signature of {@code nonce}. Accepts standard and URL-safe base64. */
-  boolean verify(String nonce, String signature) {
+  /**
+   * Verifies a signature.
+   *
+   * @param nonce the signed text
+   * @param signature in standard or URL-safe base64
+   * @return whether it was made with this key
+   */
+  public boolean verify(String nonce, String signature) {
     byte[] signed;
     try {
       signed =

@@ -84,24 +84,34 @@ public final class Secret {
     return BCrypt.hashpw(bytes, BCrypt.gensalt(DEFAULT_COST));
   }
 
-  /** Returns a hash with no known password that takes as long to verify as a real one. */
-  static Secret decoy(int cost) {
+  /**
+   * Creates a hash with no known password, which takes as long to verify as a real one.
+   *
+   * @param cost the bcrypt cost
+   * @return the hash
+   */
+  public static Secret decoy(int cost) {
     String digits = cost < 10 ? "0" + cost : Integer.toString(cost);
     return new Secret("$2a$" + digits + "$" + ".".repeat(SALT_AND_HASH), cost);
   }
 
-  /** Returns whether verification is too slow to run on an event loop. */
-  boolean isSlow() {
+  /** {@return whether this is a hash, which is too slow to verify on an event loop} */
+  public boolean isSlow() {
     return cost > 0;
   }
 
-  /** Returns the bcrypt cost, or 0 for plain text. */
-  int cost() {
+  /** {@return the bcrypt cost, or 0 for plain text} */
+  public int cost() {
     return cost;
   }
 
-  /** Compares {@code presented} with this secret in constant time. */
-  boolean matches(String presented) {
+  /**
+   * Compares a password or token with this secret in constant time.
+   *
+   * @param presented the plain text
+   * @return whether it matches
+   */
+  public boolean matches(String presented) {
     byte[] given = presented.getBytes(StandardCharsets.UTF_8);
     byte[] known = configured.getBytes(StandardCharsets.UTF_8);
     if (cost == 0) {
@@ -117,8 +127,8 @@ public final class Secret {
     return Arrays.copyOfRange(encoded, encoded.length - HASH_LENGTH, encoded.length);
   }
 
-  /** Returns the configured text as input for a digest. Never log it. */
-  byte[] bytes() {
+  /** {@return the configured text, as input for a digest} Never log it. */
+  public byte[] bytes() {
     return configured.getBytes(StandardCharsets.UTF_8);
   }
 

@@ -32,8 +32,4 @@ public record User(String name, Proof proof, Permissions permissions) {
   public static User withNkey(String publicKey, Permissions permissions) {
     return new User(publicKey, new Proof.Key(new Nkey(publicKey)), permissions);
   }
-
-  Identity identity() {
-    return new Identity(name, permissions, proof);
-  }
 }

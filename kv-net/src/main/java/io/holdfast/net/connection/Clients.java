@@ -57,7 +57,7 @@ public final class Clients {
     var counts = new HashMap<String, Long>();
     for (Client client : all) {
       Identity identity = client.connection().identity();
-      if (identity != null && rules.isPrevious(identity)) {
+      if (identity != null && identity.isPreviousIn(rules)) {
         counts.merge(identity.name(), 1L, Long::sum);
       }
     }

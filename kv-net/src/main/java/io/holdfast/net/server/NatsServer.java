@@ -1,5 +1,7 @@
 package io.holdfast.net.server;
 
+import io.holdfast.net.connection.internal.DescriptorBudget;
+import io.holdfast.net.connection.ConnectionLimits;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ClusterLink;
@@ -162,7 +164,7 @@ public final class NatsServer implements AutoCloseable {
     var serverInfo = new ServerInfoProvider(serverId(), options, link != null);
     var clients = new Clients(serverInfo);
     var pipeline =
-        new NatsPipeline(options.connectionLimits(), router, clients, events, gate, tls::current);
+        new NatsPipeline(limitsOf(options), router, clients, events, gate, tls::current);
     var accepted = new AcceptedChannels(loops.next());
     ChannelFuture bound =
         new ServerBootstrap()
@@ -383,5 +385,17 @@ public final class NatsServer implements AutoCloseable {
       return new EpollEventLoopGroup(count, threads);
     }
     return new NioEventLoopGroup(count, threads);
+  }
+
+  private static ConnectionLimits limitsOf(ServerOptions options) {
+    return new ConnectionLimits(
+        options.maxPayload(),
+        options.maxControlLine(),
+        DescriptorBudget.connections(options.maxConnections()),
+        options.maxPerAddress(),
+        options.maxSubscriptions(),
+        options.maxPendingBytes(),
+        options.writeDeadline(),
+        options.pingInterval());
   }
 }

@@ -91,18 +91,6 @@ public record ServerOptions(
     }
   }
 
-  ConnectionLimits connectionLimits() {
-    return new ConnectionLimits(
-        maxPayload,
-        maxControlLine,
-        DescriptorBudget.connections(maxConnections),
-        maxPerAddress,
-        maxSubscriptions,
-        maxPendingBytes,
-        writeDeadline,
-        pingInterval);
-  }
-
   /** {@return a builder with default settings, which listen on 127.0.0.1:4222} */
   public static Builder builder() {
     return new Builder();

@@ -150,7 +150,7 @@ class GateTest {
   @Test
   void shouldInvalidateASessionWhenAReloadChangesItsUser() {
     var user = User.withPassword("clear", "opensesame", Permissions.ALL);
-    Identity before = user.identity();
+    Identity before = Identity.of(user);
 
     gate.rules(AccessRules.ofUsers(List.of(user)));
     assertTrue(gate.mayStay(before));
@@ -192,7 +192,7 @@ class GateTest {
 
   @Test
   void shouldAcceptAPreviousPasswordUntilItIsRemoved() {
-    Identity connected = User.withPassword("hashed", HASHED, READER).identity();
+    Identity connected = Identity.of(User.withPassword("hashed", HASHED, READER));
     var changed = AccessRules.ofUsers(List.of(User.withPassword("hashed", "new", READER)));
 
     gate.rules(changed.previousPassword("hashed", HASHED));

@@ -132,22 +132,23 @@ class LoginSharingTest {
     final String name;
     final VerifiedSecretCache cache = new VerifiedSecretCache();
     final LoginSharing sharing;
-    AccessRules rules = AccessRules.OPEN;
+    Accounts accounts = new Accounts(AccessRules.OPEN);
 
     Node(String name, int users) {
       this.name = name;
-      sharing = new LoginSharing(this, cache, () -> rules);
+      sharing = new LoginSharing(this, cache, () -> accounts);
       sharing.serve(CompletableFuture::completedFuture);
       load(users);
     }
 
     void load(int users) {
-      rules =
+      var rules =
           AccessRules.ofUsers(
               IntStream.range(0, users)
                   .mapToObj(user -> User.withPassword("u" + user, hash(user), Permissions.ALL))
                   .toList());
-      cache.configure(rules.hashes());
+      accounts = new Accounts(rules);
+      cache.configure(accounts.hashes());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.node.internal;
 
+import io.holdfast.net.access.Accounts;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
@@ -78,7 +79,7 @@ public final class CredentialReports {
 
   /** Records the rules that the server applies. */
   public void serving(NatsServer server, AccessRules rules) {
-    serving = new Serving(server, rules.digest());
+    serving = new Serving(server, new Accounts(rules).digest());
   }
 
   /** Collects the reports of the nodes that answer, by name. Never fails. */

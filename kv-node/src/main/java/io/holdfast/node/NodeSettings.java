@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.server.ServerOptions;
@@ -94,7 +95,7 @@ record NodeSettings(
     limits.accept(builder);
     builder.host(host).port(port).insecure(insecure).access(access).tls(tls);
     if (data != null) {
-      builder.consumers(StorageView.serverFolder(data).resolve("consumers"));
+      builder.consumers(DataDirectory.serverFolder(data).resolve("consumers"));
     }
     return (registry == null ? builder : builder.meters(registry)).build();
   }

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.state.StateMachine;
@@ -81,7 +82,7 @@ public final class DurableStore {
   public static DurableNode openNode(DurableStoreOptions options, @Nullable LinkTls tls) {
     // Even a one-node cluster needs JRaft, so that other nodes can join.
     return openNode(
-        options, tls, options.cluster() == null ? ConsensusGroup::open : EngineGroup::open);
+        options, tls, options.cluster() == null ? ConsensusGroups::open : EngineGroup::open);
   }
 
   /** Opens a store with a specific consensus implementation. */

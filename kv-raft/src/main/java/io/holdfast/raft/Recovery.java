@@ -39,30 +39,15 @@ import java.util.function.Supplier;
  * not contain, provided that this machine's clock is not behind any clock under which the old store
  * created a bucket. Otherwise, set {@link RecoveryOptions#tokenFloor}. All locks are released.
  */
-public final class Recovery {
-  private static final Log log = Log.of(Recovery.class);
-
-  /** The default lease TTL of lock clients. */
-  private static final Duration MIN_LOCK_DELAY = Duration.ofSeconds(10);
-
-  private final RecoveryOptions options;
-  private final Disk disk;
-  private final Supplier<Instant> clock;
-
-  Recovery(RecoveryOptions options, Disk disk, Supplier<Instant> clock) {
-    this.options = options;
-    this.disk = disk;
-    this.clock = clock;
-  }
-
+public interface Recovery {
   /**
    * Prepares a restore or recovery.
    *
    * @param options the settings
    * @return an immutable object that can be used repeatedly
    */
-  public static Recovery with(RecoveryOptions options) {
-    return new Recovery(options, Disk.real(), Instant::now);
+  static Recovery with(RecoveryOptions options) {
+    return new DirectoryRecovery(options);
   }
 
   /**
@@ -72,10 +57,10 @@ public final class Recovery {
    * @param directory a new or empty data directory
    * @return a description of the new store
    * @throws io.holdfast.kv.DamagedException if the backup is truncated, corrupt or too new
-   * @throws DirectoryRefusedException if the directory is not empty
+   * @throws io.holdfast.kv.HoldfastException if the directory is not empty
    * @throws IOException if a file cannot be read or written
    */
-  public RecoveryReport restore(Path backup, Path directory) throws IOException {
+  default RecoveryReport restore(Path backup, Path directory) throws IOException {
     return restore(backup, directory, report -> {});
   }
 
@@ -88,18 +73,8 @@ public final class Recovery {
    * @return a description of the new store
    * @throws IOException if a file cannot be read or written
    */
-  public RecoveryReport restore(Path backup, Path directory, Consumer<RecoveryReport> confirm)
-      throws IOException {
-    DirectoryRebuild.requireEmpty(directory, disk);
-    SnapshotRestore source = scan(backup);
-    confirm.accept(plan(source));
-    RecoveryReport report = plan(source);
-    try (var target = DirectoryRebuild.ofEmpty(directory, disk)) {
-      target.begin();
-      build(backup, source, report, RestoredCluster.newRestoredId(report.tokenFloor()), target);
-    }
-    return report;
-  }
+  RecoveryReport restore(Path backup, Path directory, Consumer<RecoveryReport> confirm)
+      throws IOException;
 
   /**
    * Turns a stopped node's directory into a new store. Writes that only other nodes had are lost.
@@ -110,101 +85,9 @@ public final class Recovery {
    * @param confirm called before the data is replaced; may throw to cancel
    * @return a description of the new store, or empty if this call only finished an interrupted one
    * @throws io.holdfast.kv.DamagedException if the data is corrupt
-   * @throws DirectoryRefusedException if the directory is in use or has no data
+   * @throws io.holdfast.kv.HoldfastException if the directory is in use or has no data
    * @throws IOException if a file cannot be read or written
    */
-  public Optional<RecoveryReport> recover(Path directory, Consumer<RecoveryReport> confirm)
-      throws IOException {
-    try (var target = DirectoryRebuild.ofExisting(directory, disk)) {
-      if (target.resume()) {
-        return Optional.empty();
-      }
-      Path backup = target.begin().resolve("backup");
-      export(directory, backup);
-      SnapshotRestore source = scan(backup);
-      confirm.accept(plan(source));
-      // Read the clock again: the operator may have stopped the old nodes only now.
-      RecoveryReport report = plan(source);
-      build(backup, source, report, RestoredCluster.newRecoveredId(report.tokenFloor()), target);
-      return Optional.of(report);
-    }
-  }
-
-  private static void export(Path directory, Path backup) throws IOException {
-    var state = new StateMachine();
-    OfflineGroup.replay(directory, state);
-    if (state.appliedIndex() == 0) {
-      throw new DirectoryRefusedException(
-          "cannot recover " + directory + ": it has no data; use another node or a backup");
-    }
-    try (var out = new BufferedOutputStream(Files.newOutputStream(backup))) {
-      BackupFormat.write(state.capture()::writeTo, out);
-    }
-  }
-
-  private SnapshotRestore scan(Path backup) throws IOException {
-    try (var in = open(backup, 0)) {
-      var source = new SnapshotRestore(in);
-      in.verify();
-      return source;
-    }
-  }
-
-  /** Opens the backup for pass 0 or 1. */
-  private BackupInput open(Path backup, int pass) throws IOException {
-    long size = Files.size(backup);
-    if (!Files.isRegularFile(backup)) {
-      throw new InvalidArgumentException(
-          backup + " is not a backup file: for a data directory, use 'holdfast recover'");
-    }
-    return new BackupInput(backup, read -> options.progress().update(pass * size + read, 2 * size));
-  }
-
-  private RecoveryReport plan(SnapshotRestore source) {
-    Instant now = clock.get();
-    FencingToken floor = options.tokenFloor();
-    if (floor == null && source.isAheadOf(now)) {
-      throw new InvalidArgumentException(
-          ("cannot guarantee higher fencing tokens: this machine's clock (%s) is behind "
-                  + "the data's timestamps or tokens. If this clock is wrong, correct it. Otherwise a"
-                  + " clock of the old store was once ahead, or an earlier restore raised its tokens:"
-                  + " pass the highest token ever issued as --token-floor")
-              .formatted(now));
-    }
-    Duration given = options.lockDelay();
-    Duration delay = given == null ? Durations.max(MIN_LOCK_DELAY, source.longestSession()) : given;
-    return new RecoveryReport(
-        source.lastWrite(),
-        source.buckets(),
-        source.entries(),
-        source.base(now, floor == null ? new FencingToken(0, 0) : floor),
-        delay,
-        given == null ? source.bucketDelays(delay) : Map.of());
-  }
-
-  private void build(
-      Path backup,
-      SnapshotRestore source,
-      RecoveryReport plan,
-      String clusterId,
-      DirectoryRebuild target)
-      throws IOException {
-    Duration given = options.lockDelay();
-    if (given != null && !given.isZero() && given.compareTo(source.longestLease()) < 0) {
-      log.warn(
-          "The lock delay of {} is shorter than a lease of {} in the data; stop its holder before"
-              + " you start the server",
-          DurationText.display(given),
-          DurationText.display(source.longestLease()));
-    }
-    var directory = DataDirectory.open(target.contents(), NodeIdentity.firstOf(clusterId), disk);
-    try (var storage = NodeStorage.open(directory, Fsync.SYNC, fault -> {});
-        var snapshot = OfflineGroup.create(storage.forGroup(), source.index());
-        var in = open(backup, 1)) {
-      source.rewrite(in, plan.tokenFloor(), plan.lockDelay(), plan.bucketDelays(), snapshot.sink());
-      snapshot.commit();
-      directory.born(new Birth.Begun(UUID.randomUUID().toString()).text());
-    }
-    target.install();
-  }
+  Optional<RecoveryReport> recover(Path directory, Consumer<RecoveryReport> confirm)
+      throws IOException;
 }

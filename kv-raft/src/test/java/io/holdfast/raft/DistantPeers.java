@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -88,7 +89,7 @@ final class DistantPeers implements ConsensusGroup.Opener, AutoCloseable {
       Replica replica) {
     var node = new Node(settings.self().number(), link, storage.log());
     nodes.put(node.number, node);
-    return ConsensusGroup.open(settings, storage, node, background, node.observe(replica));
+    return ConsensusGroups.open(settings, storage, node, background, node.observe(replica));
   }
 
   @Override

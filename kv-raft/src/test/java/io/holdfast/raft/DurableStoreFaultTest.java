@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -218,7 +219,7 @@ class DurableStoreFaultTest {
 
   /** How the group is joined. */
   ConsensusGroup.Opener opener() {
-    return ConsensusGroup::open;
+    return ConsensusGroups::open;
   }
 
   private static Command put(String key, String value) {

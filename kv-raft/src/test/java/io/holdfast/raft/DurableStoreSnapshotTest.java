@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -166,7 +167,7 @@ class DurableStoreSnapshotTest {
 
   /** How the group is joined. */
   ConsensusGroup.Opener opener() {
-    return ConsensusGroup::open;
+    return ConsensusGroups::open;
   }
 
   private static Command request() {

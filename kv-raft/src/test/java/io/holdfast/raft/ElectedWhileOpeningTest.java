@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -31,7 +32,7 @@ class ElectedWhileOpeningTest {
         };
     try (var cluster = new TestCluster(folder, 1)) {
       cluster.openGroupsWith((settings, storage, link, background, replica) -> {
-        var group = ConsensusGroup.open(settings, storage, link, background, observe(replica));
+        var group = ConsensusGroups.open(settings, storage, link, background, observe(replica));
         assertDoesNotThrow(() -> Eventually.within(TestCluster.LONG, batchesWhenElected));
         return group;
       });

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
@@ -109,7 +110,7 @@ final class FaultyPeers implements ConsensusGroup.Opener {
       Replica replica) {
     int self = settings.self().number();
     nodes.put(self, new Opened(settings, storage, link));
-    return ConsensusGroup.open(
+    return ConsensusGroups.open(
         settings, storage, new Link(self, link), background, gated(self, replica));
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static io.holdfast.raft.TestCluster.LONG;
 import static io.holdfast.raft.TestCluster.once;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -34,7 +35,7 @@ class FollowerWatchTest {
   void shouldNotifyWatchersWithoutAHeartbeatOrALaterWrite(@TempDir Path folder) throws Exception {
     try (var nodes = new TestCluster(folder, 3, Duration.ofSeconds(3))) {
       nodes.openGroupsWith((settings, storage, link, background, replica) ->
-          ConsensusGroup.open(settings, storage, new CommitHidingLink(link), background, replica));
+          ConsensusGroups.open(settings, storage, new CommitHidingLink(link), background, replica));
       nodes.begin(options -> options);
       once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
       long first = nodes.store(1).bucket("B").put("k", "first");

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,7 +45,7 @@ class GroupTakeOverTest {
       throws InterruptedException {
     long revision = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
+      try (var store = open(round % 2 == 0 ? ConsensusGroups::open : EngineGroup::open)) {
         var bucket =
             round == 0 ? store.createBucket(BucketConfig.of("data")) : store.bucket("data");
         for (int before = 0; before < round * PUTS; before++) {
@@ -61,7 +62,7 @@ class GroupTakeOverTest {
   @Test
   void shouldLogTheSameMembershipEntryInANewRaftTermOnEveryStart() {
     for (int round = 0; round < 4; round++) {
-      open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open).close();
+      open(round % 2 == 0 ? ConsensusGroups::open : EngineGroup::open).close();
     }
 
     List<LogRecord> records = records();
@@ -79,7 +80,7 @@ class GroupTakeOverTest {
   @Test
   void shouldReadSnapshotsOfTheOtherGroupImplementation() throws InterruptedException {
     for (int round = 0; round < 4; round++) {
-      try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
+      try (var store = open(round % 2 == 0 ? ConsensusGroups::open : EngineGroup::open)) {
         var bucket =
             round == 0 ? store.createBucket(BucketConfig.of("data")) : store.bucket("data");
         assertEquals(round * 3 * SNAPSHOT_ENTRIES, bucket.keys().items().size());

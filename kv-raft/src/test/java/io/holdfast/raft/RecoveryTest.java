@@ -131,10 +131,10 @@ class RecoveryTest {
         assertThrows(
             InvalidArgumentException.class,
             () ->
-                new Recovery(RecoveryOptions.DEFAULT, Disk.real(), () -> Instant.EPOCH)
+                new DirectoryRecovery(RecoveryOptions.DEFAULT, Disk.real(), () -> Instant.EPOCH)
                     .restore(backup(), target())));
 
-    new Recovery(
+    new DirectoryRecovery(
             new RecoveryOptions(floor, null, ProgressListener.NONE),
             Disk.real(),
             () -> Instant.EPOCH)
@@ -171,7 +171,7 @@ class RecoveryTest {
     assertThrows(
         DiskFullException.class,
         () ->
-            new Recovery(RecoveryOptions.DEFAULT, FaultyDisk.withCapacity(1 << 20), Instant::now)
+            new DirectoryRecovery(RecoveryOptions.DEFAULT, FaultyDisk.withCapacity(1 << 20), Instant::now)
                 .restore(backup(), target()));
     assertMessage(
         "did not finish", assertThrows(DirectoryRefusedException.class, () -> open(target())));
@@ -218,7 +218,7 @@ class RecoveryTest {
             }
           }
         };
-    var recovery = new Recovery(RecoveryOptions.DEFAULT, crashing, Instant::now);
+    var recovery = new DirectoryRecovery(RecoveryOptions.DEFAULT, crashing, Instant::now);
     // One move to begin, then two each for the identity, log, snapshots and vote.
     for (int move = 0; move < 9; move++) {
       assertThrows(IOException.class, () -> recovery.recover(target(), report -> {}));

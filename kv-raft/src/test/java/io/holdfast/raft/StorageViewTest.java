@@ -27,11 +27,11 @@ class StorageViewTest {
 
   @Test
   void shouldQueryTheFileSystemOnlyInTheBackground() throws IOException {
-    var opened = new AtomicReference<StorageView>();
+    var opened = new AtomicReference<SampledStorageView>();
     StorageListener listener =
         new StorageListener() {
           @Override
-          public void opened(StorageView view) {
+          public void opened(SampledStorageView view) {
             opened.set(view);
           }
         };
@@ -41,14 +41,14 @@ class StorageViewTest {
             .diskLimits(SteppedScheduler.ANY_DISK)
             .listener(listener);
     try (var store = DurableStore.open(options.build())) {
-      StorageView view = Objects.requireNonNull(opened.get());
+      SampledStorageView view = Objects.requireNonNull(opened.get());
       long segments = view.segments();
       assertTrue(segments >= 1);
       assertTrue(view.logBytes() > 0 && view.usableBytes() > 0);
       Path another = Files.createFile(folder.resolve("log").resolve("another.segment"));
 
       assertEquals(segments, view.segments(), "a page must not wait for the disk");
-      scheduler.advance(StorageView.SAMPLED_EVERY);
+      scheduler.advance(SampledStorageView.SAMPLED_EVERY);
       assertEquals(segments + 1, view.segments());
 
       Files.delete(another);

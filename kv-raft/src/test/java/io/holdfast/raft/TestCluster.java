@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
@@ -41,7 +42,7 @@ final class TestCluster implements AutoCloseable {
   private final Duration election;
   private final SortedMap<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, DurableNode> nodes = new TreeMap<>();
-  private ConsensusGroup.Opener opener = ConsensusGroup::open;
+  private ConsensusGroup.Opener opener = ConsensusGroups::open;
 
   /** Finds ports for {@code size} nodes; none runs yet. */
   TestCluster(Path folder, int size) throws IOException {

@@ -9,39 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** One node's membership in a consensus group. Thread-safe. */
-public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup, StandaloneGroup {
-  /** A factory for groups, normally {@link ConsensusGroup#open}. */
+public interface ConsensusGroup extends AutoCloseable {
+  /** A factory for groups. */
   @FunctionalInterface
   interface Opener {
-    /** See {@link ConsensusGroup#open}. */
+    /** Restores the latest snapshot into {@code replica} and starts the node. */
     ConsensusGroup open(
         GroupSettings settings,
         GroupStorage storage,
         PeerLink link,
         Executor background,
         Replica replica);
-  }
-
-  /**
-   * Restores the latest snapshot into {@code replica} and starts the node.
-   *
-   * <p>A node that has always been the only voter runs without JRaft. It uses the same file
-   * formats, so JRaft can take over when the group grows.
-   *
-   * @param background writes snapshots; other callbacks run on the group's threads
-   * @throws HoldfastException if the node cannot start
-   */
-  static ConsensusGroup open(
-      GroupSettings settings,
-      GroupStorage storage,
-      PeerLink link,
-      Executor background,
-      Replica replica) {
-    JRaftProtobuf.quiet();
-    storage.snapshots().requireCovers(storage.log().firstIndex());
-    return SoleVoter.of(settings, storage, replica::voting).isSoleVoter()
-        ? StandaloneGroup.open(settings, storage, background, replica)
-        : EngineGroup.open(settings, storage, link, background, replica);
   }
 
   /**

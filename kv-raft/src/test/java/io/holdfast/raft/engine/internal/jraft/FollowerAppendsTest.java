@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -80,7 +81,7 @@ class FollowerAppendsTest {
                 (proxy, method, arguments) ->
                     method.getName().equals("diskFull") && full.complete(null));
     group =
-        ConsensusGroup.open(
+        ConsensusGroups.open(
             settings, new GroupStorage(log, vote, snapshots), peers, Runnable::run, replica);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -60,7 +61,7 @@ class PreVoteTiesTest {
                 Replica.class.getClassLoader(),
                 new Class<?>[] {Replica.class},
                 (proxy, method, arguments) -> null);
-    ConsensusGroup node = ConsensusGroup.open(settings, storage, peers, Runnable::run, replica);
+    ConsensusGroup node = ConsensusGroups.open(settings, storage, peers, Runnable::run, replica);
     try {
       assertNotNull(peers.unanswered.poll(30, TimeUnit.SECONDS));
       assertNotNull(peers.unanswered.poll(30, TimeUnit.SECONDS));

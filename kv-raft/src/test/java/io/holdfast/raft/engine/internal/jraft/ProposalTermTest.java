@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,7 +76,7 @@ class ProposalTermTest {
                 leading.countDown();
               }
             });
-    var group = ConsensusGroup.open(settings, storage, peers, Runnable::run, replica);
+    var group = ConsensusGroups.open(settings, storage, peers, Runnable::run, replica);
     var _ =
         peers.ask(
             TimeoutNowRequest.newBuilder()

@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine.internal.jraft;
 
+import io.holdfast.raft.engine.ConsensusGroups;
 import static io.holdfast.raft.engine.internal.jraft.ScriptedPeers.appended;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -250,7 +251,7 @@ class ReadConfirmationTest {
             SnapshotFolder.open(Path.of("/node/snapshots"), scope));
     var members = IntStream.rangeClosed(1, voters).mapToObj(ReadConfirmationTest::member).toList();
     var settings = new GroupSettings(name, member(1), members, Duration.ofMinutes(20), 1 << 20);
-    group = ConsensusGroup.open(settings, storage, peers, Runnable::run, replica());
+    group = ConsensusGroups.open(settings, storage, peers, Runnable::run, replica());
   }
 
   private Replica replica() {

@@ -65,27 +65,17 @@ public final class HoldfastNode implements AutoCloseable {
   private final Runnable removeMeters;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  HoldfastNode(
-      String place,
-      ThreadScheduler scheduler,
-      DurableNode node,
-      QuotaControl quota,
-      NodeReloader reloader,
-      Runnable removeMeters) {
-    this.removeMeters = removeMeters;
-    this.place = place;
-    this.scheduler = scheduler;
-    this.store = node.store();
-    this.quota = quota;
-    this.cluster = node.cluster().orElse(null);
-    this.cutOff = node.cutOff();
-    this.reloader = reloader;
+  private HoldfastNode(NodeParts parts) {
+    this.removeMeters = parts.removeMeters();
+    this.place = parts.place();
+    this.scheduler = parts.scheduler();
+    this.store = parts.node().store();
+    this.quota = parts.quota();
+    this.cluster = parts.node().cluster().orElse(null);
+    this.cutOff = parts.node().cutOff();
+    this.reloader = parts.reloader();
     this.server = reloader.server();
     this.http = reloader.http();
-  }
-
-  static String version() {
-    return Release.of(HoldfastNode.class).orElse("of a development build");
   }
 
   /** Returns a new builder. */
@@ -573,13 +563,13 @@ public final class HoldfastNode implements AutoCloseable {
       assembly.check();
       log.info(
           "Starting Holdfast {}: data {}, process {}, Java {}",
-          version(),
+          NodeAssembly.version(),
           assembly.place(),
           ProcessHandle.current().pid(),
           Runtime.version().feature());
       HoldfastNode node;
       try {
-        node = assembly.open();
+        node = new HoldfastNode(assembly.open());
       } catch (LinkageError e) {
         throw LibraryVersions.explain(e);
       }

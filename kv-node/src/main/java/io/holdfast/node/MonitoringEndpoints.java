@@ -103,7 +103,7 @@ final class MonitoringEndpoints {
 
   private void status(JsonBody body, @Nullable String name, boolean listBuckets) {
     var capabilities = store.capabilities();
-    body.text("version", HoldfastNode.version())
+    body.text("version", NodeAssembly.version())
         .text("store", capabilities.description())
         .text("durability", capabilities.durability().name().toLowerCase(Locale.ROOT));
     if (server != null) {

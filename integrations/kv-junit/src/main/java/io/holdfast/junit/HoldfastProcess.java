@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class HoldfastProcess implements Scheduler {
   private final TestScheduler scheduler;
   private final ClientScheduler process;
-  private final FaultInjectingLog connection;
+  private final ProcessStore connection;
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  private final LocalStore store;
+  private final KeyValueStore store;
   private final String lockBucket;
   private final Clock clock;
   private @Nullable Locks locks;
@@ -48,24 +48,13 @@ public final class HoldfastProcess implements Scheduler {
       String name,
       String lockBucket,
       TestScheduler scheduler,
-      FaultInjectingLog connection,
-      StateMachine state) {
+      SharedLog log) {
     this.scheduler = scheduler;
     this.process = scheduler.process(name);
     this.lockBucket = lockBucket;
     this.clock = scheduler.skips().clockOf(process.clock());
-    this.connection = connection;
-    // The process's callbacks are deferred while it is paused; the shared log keeps running.
-    this.store =
-        new LogBackedStore(
-            "in-memory test store",
-            connection,
-            state,
-            this,
-            LogBackedStore.DEFAULT_TIMEOUT,
-            CommandRules.DEFAULT,
-            meters,
-            () -> {});
+    this.connection = log.connect(this, meters);
+    this.store = connection.store();
   }
 
   /** {@return the test's store, accessed through this process's connection} */
@@ -73,8 +62,8 @@ public final class HoldfastProcess implements Scheduler {
     return store;
   }
 
-  LocalStore localStore() {
-    return store;
+  ProcessStore connection() {
+    return connection;
   }
 
   /**
@@ -123,7 +112,7 @@ public final class HoldfastProcess implements Scheduler {
    * @param bucket the bucket's name
    */
   public void dropNextWrite(String bucket) {
-    connection.dropNextWrite(bucket);
+    connection.faults().dropNextWrite(bucket);
   }
 
   /**
@@ -133,7 +122,7 @@ public final class HoldfastProcess implements Scheduler {
    * @param bucket the bucket's name
    */
   public void dropNextAnswer(String bucket) {
-    connection.dropNextAnswer(bucket);
+    connection.faults().dropNextAnswer(bucket);
   }
 
   /**
@@ -145,7 +134,7 @@ public final class HoldfastProcess implements Scheduler {
    * @param time the delay
    */
   public void delayNextWrite(String bucket, Duration time) {
-    connection.delayNextWrite(bucket, time);
+    connection.faults().delayNextWrite(bucket, time);
   }
 
   /**
@@ -156,7 +145,7 @@ public final class HoldfastProcess implements Scheduler {
    * @param later the delay before the duplicate
    */
   public void duplicateNextWrite(String bucket, Duration later) {
-    connection.duplicateNextWrite(bucket, later);
+    connection.faults().duplicateNextWrite(bucket, later);
   }
 
   /** Returns false while the process is paused. */

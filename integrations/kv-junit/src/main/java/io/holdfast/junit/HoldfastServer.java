@@ -1,6 +1,6 @@
 package io.holdfast.junit;
 
-import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.store.ProcessStore;
 import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
@@ -12,23 +12,17 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class HoldfastServer {
-  private final LocalStore store;
+  private final ProcessStore store;
   private final Executor threads;
   private final int port;
   private @Nullable NatsServer running;
 
-  HoldfastServer(LocalStore store, Executor threads) {
+  HoldfastServer(ProcessStore store, Executor threads) {
     this.store = store;
     this.threads = threads;
-    NatsServer first = serve(store, threads, 0);
+    NatsServer first = store.serve(threads, 0);
     this.running = first;
     this.port = first.address().getPort();
-  }
-
-  private static NatsServer serve(LocalStore store, Executor threads, int port) {
-    ServerOptions options = ServerOptions.builder().port(port).build();
-    return NatsServer.start(
-        options, store, new ExtensionService(store, threads, options.maxPayload()));
   }
 
   /**
@@ -54,7 +48,7 @@ public final class HoldfastServer {
    */
   public synchronized void start() {
     if (running == null) {
-      running = serve(store, threads, port);
+      running = store.serve(threads, port);
     }
   }
 }

@@ -86,7 +86,7 @@ final class TestStore implements AutoCloseable {
   private HoldfastServer server() {
     if (server == null) {
       HoldfastProcess serving = process("server");
-      server = new HoldfastServer(serving.localStore(), serving);
+      server = new HoldfastServer(serving.connection(), serving);
     }
     return server;
   }

@@ -7,10 +7,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * A {@link Bucket} that can renew leases with a <em>keep-alive</em>. Unlike a write, that takes no
  * revision, causes no watch event and can be repeated. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public interface LeaseKeeper {
   /** The most leases in one keep-alive. */
   int MAX_LEASES = 512;

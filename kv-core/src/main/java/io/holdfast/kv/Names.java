@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).
- *
- * @hidden
  */
 public final class Names {
   /** The maximum length of a bucket name, in characters. */

@@ -8,9 +8,7 @@ package io.holdfast.kv;
  * @param newestOnlyUpTo the revision up to which only each key's newest entry is delivered
  * @param delivered the number of deliveries up to {@code position}
  * @param position the revision up to which all entries are acknowledged
- * @hidden
  */
-@Internal
 public record StoredConsumer(
     long createdEpochNanos, Bytes config, long newestOnlyUpTo, long delivered, long position) {
   /** Returns the same consumer with another configuration and position. */

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry with the additional fields that the state machine needs. Immutable. To save memory,
  * readers receive this object rather than a copy.
- *
- * @hidden
  */
 public final class StoredEntry extends Entry {
   private final long leaseNanos;

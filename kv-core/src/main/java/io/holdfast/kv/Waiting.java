@@ -6,8 +6,6 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Blocks on asynchronous results and unwraps their exceptions.
- *
- * @hidden
  */
 public final class Waiting {
   private Waiting() {}

@@ -12,7 +12,6 @@ import java.net.ServerSocket;
  *     be empty
  * @param host the host as configured
  * @param socket the resolved address; port 0 selects any free port
- * @hidden
  */
 public record ListenAddress(String purpose, String host, InetSocketAddress socket) {
   /**

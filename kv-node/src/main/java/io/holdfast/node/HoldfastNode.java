@@ -1,6 +1,5 @@
 package io.holdfast.node;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
@@ -160,7 +159,6 @@ public final class HoldfastNode implements AutoCloseable {
    *
    * @param check throws if the files are refused, and otherwise returns those for peers; may block
    */
-  @Internal
   public void checkFilesWith(Supplier<Optional<PeerTls>> check) {
     reloader.reports().restartCheck().include(check);
   }

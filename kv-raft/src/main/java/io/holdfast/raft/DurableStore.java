@@ -1,7 +1,6 @@
 package io.holdfast.raft;
 
 import io.holdfast.raft.engine.ConsensusGroups;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
@@ -78,7 +77,6 @@ public final class DurableStore {
    * @param tls the loaded files of {@link ClusterOptions#tls}
    * @return the node
    */
-  @Internal
   public static DurableNode openNode(DurableStoreOptions options, @Nullable LinkTls tls) {
     // Even a one-node cluster needs JRaft, so that other nodes can join.
     return openNode(

@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.DiskSpeed;
 import io.holdfast.raft.internal.disk.NodeStorage;

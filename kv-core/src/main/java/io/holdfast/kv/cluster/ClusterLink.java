@@ -1,6 +1,5 @@
 package io.holdfast.kv.cluster;
 
-import io.holdfast.kv.Internal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,10 +8,7 @@ import java.util.function.Function;
 /**
  * Lets the server of a node talk to the servers of the other nodes, apart from consensus traffic.
  * Thread-safe and non-blocking.
- *
- * @hidden
  */
-@Internal
 public interface ClusterLink {
   /** Returns this node's name. */
   String self();

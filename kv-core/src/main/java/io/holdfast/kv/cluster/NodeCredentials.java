@@ -1,6 +1,5 @@
 package io.holdfast.kv.cluster;
 
-import io.holdfast.kv.Internal;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param users a digest that is equal on nodes with the same users, or empty if it serves no
  *     clients
  * @param previousPasswords by user, the clients that logged in with a previous password
- * @hidden
  */
-@Internal
 public record NodeCredentials(
     String node,
     @Nullable Instant certificateEnd,

@@ -1,6 +1,5 @@
 package io.holdfast.kv.cluster;
 
-import io.holdfast.kv.Internal;
 
 /**
  * A condition that only the node itself can observe. Holds no secret. Immutable.
@@ -8,9 +7,7 @@ import io.holdfast.kv.Internal;
  * @param node the node's name
  * @param kind one of the constants; readers ignore a kind that they do not know
  * @param text the description for operators
- * @hidden
  */
-@Internal
 public record NodeFinding(String node, String kind, String text) {
   /** The node is in contact with nodes of another cluster, which the text lists. */
   public static final String OTHER_CLUSTER = "other-cluster";

@@ -1,6 +1,5 @@
 package io.holdfast.kv.cluster;
 
-import io.holdfast.kv.Internal;
 import java.util.Collections;
 import java.util.List;
 
@@ -13,9 +12,7 @@ import java.util.List;
  * @param refusal why it refuses its files on disk, or empty
  * @param now its certificates for peers
  * @param next the certificates that it would use after a restart
- * @hidden
  */
-@Internal
 public record RestartReport(
     String node, List<String> unreachable, String refusal, Trust now, Trust next) {
   /** Begins a refusal that is only a warning. Release 0.6.0 takes it for an error. */
@@ -39,7 +36,6 @@ public record RestartReport(
    *
    * @param chain its certificate, and the CAs that lead to it
    * @param authorities the CAs that it trusts
-   * @hidden
    */
   public record Trust(List<String> chain, List<String> authorities) {
     /** That of a node whose peer connections have no TLS. */

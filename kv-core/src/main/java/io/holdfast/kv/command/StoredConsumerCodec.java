@@ -1,10 +1,8 @@
 package io.holdfast.kv.command;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.StoredConsumer;
 
 /** Encodes a durable consumer in commands and snapshots. */
-@Internal
 public final class StoredConsumerCodec {
   private StoredConsumerCodec() {}
 

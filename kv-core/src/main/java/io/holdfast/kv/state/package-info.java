@@ -3,9 +3,7 @@
  * to the apply thread unless stated otherwise. They depend only on the log and must not use clocks,
  * randomness or unordered iteration.
  */
-@Internal
 @NullMarked
 package io.holdfast.kv.state;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

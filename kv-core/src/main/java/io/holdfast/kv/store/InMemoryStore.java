@@ -1,7 +1,6 @@
 package io.holdfast.kv.store;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;

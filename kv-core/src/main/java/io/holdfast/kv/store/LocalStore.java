@@ -2,7 +2,6 @@ package io.holdfast.kv.store;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
@@ -69,7 +68,6 @@ public interface LocalStore extends KeyValueStore {
   boolean isIsolated();
 
   /** {@return whether this node has peers, but is isolated and waits for disk space} */
-  @Internal
   boolean isIsolatedByFullDisk();
 
   /**

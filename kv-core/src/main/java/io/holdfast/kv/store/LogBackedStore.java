@@ -8,7 +8,6 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
@@ -52,8 +51,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the store API on a {@link CommandLog}: writes become commands, and reads use the read
  * barrier. Thread-safe. This is advanced API for implementing stores.
- *
- * @hidden
  */
 public final class LogBackedStore implements LocalStore {
   /** The default request timeout. */
@@ -126,7 +123,6 @@ public final class LogBackedStore implements LocalStore {
    *
    * @return this store
    */
-  @Internal
   public LogBackedStore supervised() {
     supervision = scheduler.repeat(Supervisor.PERIOD, this::recover);
     return this;

@@ -1,6 +1,5 @@
 package io.holdfast.kv.store;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;

@@ -6,8 +6,6 @@ import java.util.random.RandomGenerator;
 /**
  * Exponential backoff with jitter of 50% in either direction, so that clients do not retry in
  * lockstep. Not thread-safe.
- *
- * @hidden
  */
 public final class Backoff {
   private final RandomGenerator random;

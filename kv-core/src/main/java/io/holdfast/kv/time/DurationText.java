@@ -8,8 +8,6 @@ import java.util.regex.Pattern;
 
 /**
  * Formats and parses durations for messages, options and configuration files.
- *
- * @hidden
  */
 public final class DurationText {
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Invokes user listeners on the calling thread. Exceptions and errors are logged instead of
  * propagated. Slow calls are logged because they delay later events. Thread-safe.
- *
- * @hidden
  */
 public final class ListenerCall {
   /** Calls that take longer than this are logged. */

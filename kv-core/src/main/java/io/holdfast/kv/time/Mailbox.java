@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Exceptions and errors are logged and do not affect later tasks. After the underlying executor
  * shuts down, tasks run on the submitting thread so that none is lost. If it throws anything else,
  * so does the submission, and the task runs with the next one.
- *
- * @hidden
  */
 public final class Mailbox implements Executor {
   /** The number of tasks run before yielding the thread, so that other mailboxes do not starve. */

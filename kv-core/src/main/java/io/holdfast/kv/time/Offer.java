@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Submits a task so that it either runs or is rejected, never both. A plain executor that cannot
  * create a thread throws {@link OutOfMemoryError} but may already have queued the task. Here,
  * execution and rejection race to clear an atomic reference. Thread-safe.
- *
- * @hidden
  */
 public final class Offer {
   private static final Log log = Log.of(Offer.class);

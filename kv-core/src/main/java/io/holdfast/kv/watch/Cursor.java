@@ -8,8 +8,6 @@ import java.util.List;
  * A filtered position in a bucket's revision order. It uses constant memory regardless of lag
  * (guarantees G20, G22, G24). Only {@link #close} and {@link #pending} are thread-safe. This is
  * advanced API.
- *
- * @hidden
  */
 public interface Cursor extends AutoCloseable {
   /**
@@ -37,8 +35,6 @@ public interface Cursor extends AutoCloseable {
 
   /**
    * The result of a read.
-   *
-   * @hidden
    */
   sealed interface Batch {
     /**
@@ -48,29 +44,22 @@ public interface Cursor extends AutoCloseable {
      * @param position the revision up to which all matching entries are read or superseded
      * @param pending the number of remaining matches, including writes in progress; 0 means that
      *     the entries read so far form a consistent view
-     * @hidden
      */
     record Entries(List<Entry> entries, long position, long pending) implements Batch {}
 
     /**
      * History between the position and {@code oldestRevision} was lost; open a new cursor and list
      * again.
-     *
-     * @hidden
      */
     record Compacted(long oldestRevision) implements Batch {}
 
     /**
      * The bucket was deleted.
-     *
-     * @hidden
      */
     record BucketGone() implements Batch {}
 
     /**
      * The store stopped after failing to apply a command.
-     *
-     * @hidden
      */
     record Stopped(StoreClosedException why) implements Batch {}
   }

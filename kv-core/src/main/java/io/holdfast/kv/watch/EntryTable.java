@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * the table. It adds new entries, removes displaced ones, then makes a volatile write in {@link
  * #publish}. A reader that finds an unpublished entry waits the few microseconds until its
  * transaction is published, or throws if the writer has failed.
- *
- * @hidden
  */
 public final class EntryTable implements BucketView {
   /** The number of spins before a waiting reader parks. */

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds keys by a prefix of whole tokens.
- *
- * @hidden
  */
 @FunctionalInterface
 public interface KeyPrefixes {

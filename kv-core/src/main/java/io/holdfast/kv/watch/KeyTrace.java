@@ -7,8 +7,6 @@ import java.util.List;
 /**
  * The immutable, nonempty history of one key. This is a temporary wrapper: to save memory, tables
  * store just the entry, or an array of entries with the oldest first.
- *
- * @hidden
  */
 public final class KeyTrace {
   /** Either one {@link StoredEntry} or an array of them. */

@@ -13,7 +13,6 @@ import io.holdfast.kv.StoredEntry;
  * @param surfaced the highest revision whose removal exposed an older entry, which a listing may
  *     already have skipped
  * @param surfacings the number of removals that exposed an older entry
- * @hidden
  */
 public record Losses(
     long traceFloor, long overtaken, long overtakings, long surfaced, long surfacings) {

@@ -2,8 +2,6 @@ package io.holdfast.kv.watch;
 
 /**
  * How a store got its quota. The order is part of the snapshot format, so only append.
- *
- * @hidden
  */
 public enum QuotaSource {
   /**

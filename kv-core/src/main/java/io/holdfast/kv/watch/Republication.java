@@ -9,6 +9,5 @@ import io.holdfast.kv.Republish;
  * @param rule the bucket's rule at the time of the write
  * @param entry the entry
  * @param previousRevision the key's previous revision, or 0 if none
- * @hidden
  */
 public record Republication(Republish rule, Entry entry, long previousRevision) {}

@@ -2,8 +2,6 @@ package io.holdfast.kv.watch;
 
 /**
  * Receives the entries that buckets republish.
- *
- * @hidden
  */
 @FunctionalInterface
 public interface RepublishListener {

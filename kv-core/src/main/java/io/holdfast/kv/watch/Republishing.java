@@ -8,8 +8,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * Buffers the republished entries of a log entry until they are all visible. Confined to the apply
  * thread, except for {@link #add} and {@link #remove}.
- *
- * @hidden
  */
 public final class Republishing {
   private static final Log log = Log.of(Republishing.class);

@@ -5,7 +5,6 @@ package io.holdfast.kv.watch;
  *
  * @param incarnation the source's incarnation
  * @param revision the last source revision copied
- * @hidden
  */
 public record SourcePosition(long incarnation, long revision) {
   /** Nothing was copied yet. */

@@ -15,7 +15,6 @@ import io.holdfast.kv.Republish;
  *
  * @param bytes the current usage
  * @param quota the limit, or {@link #NO_QUOTA}
- * @hidden
  */
 public record StateUsage(long bytes, long quota) {
   /** The value for an unlimited quota. */

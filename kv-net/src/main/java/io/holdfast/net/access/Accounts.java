@@ -1,6 +1,5 @@
 package io.holdfast.net.access;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

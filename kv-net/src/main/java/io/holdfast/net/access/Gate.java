@@ -1,7 +1,6 @@
 package io.holdfast.net.access;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.internal.Durations;
 import java.net.InetAddress;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are
  * verified on a small thread pool, round-robin by client address, so that a flood from one address
  * does not delay others. A password is hashed once, however many clients present it.
- *
- * @hidden
  */
 public final class Gate implements AutoCloseable {
   private static final long SHARING_MILLIS = 500;
@@ -84,7 +81,6 @@ public final class Gate implements AutoCloseable {
    * Exchanges verified passwords with the other nodes until {@code timer} stops. Returns the link
    * to use for all other requests.
    */
-  @Internal
   public ClusterLink share(ClusterLink link, ScheduledExecutorService timer) {
     var sharing = new LoginSharing(link, verified, () -> accounts);
     var _ = timer.scheduleWithFixedDelay(sharing::poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
@@ -157,7 +153,6 @@ public final class Gate implements AutoCloseable {
   }
 
   /** Queues the costly step of a TLS handshake. Returns false if it would wait too long. */
-  @Internal
   public boolean offerHandshake(InetAddress from, Runnable step) {
     return handshakes.offer(from, step);
   }

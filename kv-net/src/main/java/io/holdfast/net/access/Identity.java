@@ -7,7 +7,6 @@ package io.holdfast.net.access;
  * @param permissions the client's permissions
  * @param proof the credential that was verified; the client may stay connected while the rules
  *     contain an equal one
- * @hidden
  */
 public record Identity(String name, Permissions permissions, Proof proof) {
   /** The identity of every client of a server without authentication. */

@@ -16,7 +16,6 @@ import java.util.List;
  * @param nonce the nonce sent to this connection in {@code INFO}
  * @param from the client's address
  * @param certificateNames the names in the verified client certificate, most specific first
- * @hidden
  */
 public record Login(
     String user,

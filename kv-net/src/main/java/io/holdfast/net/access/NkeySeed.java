@@ -15,8 +15,6 @@ import java.util.Arrays;
 /**
  * A user's private Ed25519 key, used by a client to authenticate. Immutable. {@code toString} omits
  * the key.
- *
- * @hidden
  */
 public final class NkeySeed {
   private static final int SEED_BYTES = 32;

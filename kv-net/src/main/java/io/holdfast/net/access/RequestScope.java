@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Authorizes the parts of a server request other than its subject: the reply subject, and the keys,
  * subjects and streams named in its body or headers. This prevents access to one bucket from
  * reaching another. Only restricted users need this check.
- *
- * @hidden
  */
 public final class RequestScope {
   private static final String API = "$JS.API.";

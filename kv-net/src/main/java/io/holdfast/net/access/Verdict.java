@@ -4,15 +4,12 @@ import java.time.Duration;
 
 /**
  * The result of authenticating a {@link Login}.
- *
- * @hidden
  */
 public sealed interface Verdict {
   /**
    * Authentication succeeded.
    *
    * @param identity the authenticated client
-   * @hidden
    */
   record Admitted(Identity identity) implements Verdict {}
 
@@ -21,7 +18,6 @@ public sealed interface Verdict {
    *
    * @param toldAfter how long to delay the response; grows with repeated failures of the address or
    *     user name
-   * @hidden
    */
   record Refused(Duration toldAfter) implements Verdict {}
 }

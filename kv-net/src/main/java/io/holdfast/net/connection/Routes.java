@@ -1,7 +1,6 @@
 package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.command.BinaryReader;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
  *
  * <p>Thread-safe. Incoming batches and maintenance run on one event loop.
  */
-@Internal
 public final class Routes {
   private static final long TICK_MILLIS = 250;
 

@@ -13,9 +13,7 @@
  * assumes that the servers are busy, and stays for four times as long, up to 8 s. A NATS server
  * cannot report that it is unready, so only a late renewal makes a client leave it.
  */
-@Internal
 @NullMarked
 package io.holdfast.net.connection;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

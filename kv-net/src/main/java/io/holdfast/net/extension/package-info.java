@@ -2,9 +2,7 @@
  * The Holdfast wire extension ({@code docs/contributing/wire-extension.md}): its messages, the JSON
  * codecs shared by client and server, and the services that handle them.
  */
-@Internal
 @NullMarked
 package io.holdfast.net.extension;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

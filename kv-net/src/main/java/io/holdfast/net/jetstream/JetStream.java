@@ -1,6 +1,5 @@
 package io.holdfast.net.jetstream;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.DaemonThreads;
@@ -85,7 +84,6 @@ public final class JetStream implements AutoCloseable {
    * @param consumerFile the file that persists consumers, or null for none
    * @param link the other nodes, or null on a standalone server
    */
-  @Internal
   public static JetStream start(
       LocalStore store,
       Router router,
@@ -212,13 +210,11 @@ public final class JetStream implements AutoCloseable {
   }
 
   /** Updates the replica states in stream info. */
-  @Internal
   public void clusterStatus(ClusterStatus status) {
     cluster.update(status);
   }
 
   /** Moves the consumers to another node, if there is one. Call before {@link #close}. */
-  @Internal
   public void handOver() {
     stopListeners.run();
     try {

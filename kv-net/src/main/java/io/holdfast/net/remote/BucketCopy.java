@@ -7,7 +7,6 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.MarkerReason;
@@ -37,10 +36,7 @@ import java.util.function.LongConsumer;
 /**
  * Copies a bucket with its history and settings between two remote stores, for {@code
  * holdfast kv copy}. Single-use.
- *
- * @hidden
  */
-@Internal
 public final class BucketCopy {
   private static final int BUFFERED_ENTRIES = 32;
   private static final long STALL_SECONDS = 60;
@@ -53,7 +49,6 @@ public final class BucketCopy {
    * @param revisionsKept whether the entries kept their revisions and times, as they do on Holdfast
    * @param warnings the settings that were not copied
    * @param gaps why the copy lacks entries that the source has; empty if it is complete
-   * @hidden
    */
   public record Result(
       long entries,

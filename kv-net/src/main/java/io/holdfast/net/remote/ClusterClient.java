@@ -3,7 +3,6 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.NotFoundException;
@@ -83,7 +82,6 @@ public final class ClusterClient implements RemoteCluster {
   }
 
   /** {@return the status of the cluster, or of a standalone server as a cluster without an ID} */
-  @Internal
   public CompletableFuture<ClusterStatus> health() {
     var message =
         new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> fields.flag("health", true)));
@@ -91,7 +89,6 @@ public final class ClusterClient implements RemoteCluster {
   }
 
   /** {@return the credentials of the nodes that respond} */
-  @Internal
   public CompletableFuture<List<NodeCredentials>> credentials() {
     var message =
         new Outgoing(
@@ -100,7 +97,6 @@ public final class ClusterClient implements RemoteCluster {
   }
 
   /** {@return the links and files of the nodes that respond} */
-  @Internal
   public CompletableFuture<List<RestartReport>> restartReports() {
     var message =
         new Outgoing(
@@ -110,13 +106,11 @@ public final class ClusterClient implements RemoteCluster {
   }
 
   /** {@return the configured addresses with their stores if these differ, within 2 s} */
-  @Internal
   public CompletableFuture<List<String>> conflictingStores() {
     return StoreSurvey.conflicts(settings);
   }
 
   /** {@return the findings of the nodes that respond} */
-  @Internal
   public CompletableFuture<List<NodeFinding>> findings() {
     var message =
         new Outgoing(

@@ -7,7 +7,6 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.Capabilities.TtlPrecision;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.UnavailableException;
@@ -235,7 +234,6 @@ public final class ConnectedStore implements KeyValueStore {
   /**
    * {@return the buckets whose locks this user may read, or none if the server does not name them}
    */
-  @Internal
   public CompletionStage<List<String>> lockBucketsAsync() {
     var request = new Transport.Outgoing(ExtensionSubject.info(), LockBuckets.request());
     CompletionStage<List<String>> names =

@@ -3,7 +3,6 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.NotFoundException;
@@ -88,7 +87,6 @@ public interface RemoteCluster extends ClusterControl, QuotaControl, AutoCloseab
    * @return the connected client
    * @throws InterruptedException if interrupted; no connection is left open
    */
-  @Internal
   static RemoteCluster connectToAny(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
     ConnectionSettings settings = RemoteOptions.settingsOf(options);

@@ -2,7 +2,6 @@ package io.holdfast.net.server;
 
 import io.holdfast.net.connection.internal.DescriptorBudget;
 import io.holdfast.net.connection.ConnectionLimits;
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.ClusterStatus;
@@ -132,7 +131,6 @@ public final class NatsServer implements AutoCloseable {
    * Starts a server that forms one NATS cluster with those that {@code link} reaches, unless it is
    * null.
    */
-  @Internal
   public static NatsServer start(
       ServerOptions options,
       LocalStore store,
@@ -229,7 +227,6 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /** {@return by user, the number of clients that logged in with a previous password} */
-  @Internal
   public Map<String, Long> previousPasswords() {
     return clients.withPreviousPassword(gate.rules());
   }
@@ -265,7 +262,6 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /** Updates the replica states in stream info, and the cluster ID in the greeting. */
-  @Internal
   public void clusterStatus(ClusterStatus status) {
     jetStream.clusterStatus(status);
     if (!status.cluster().isEmpty()) {

@@ -12,8 +12,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * Extracts user names from a verified client certificate.
- *
- * @hidden
  */
 public final class CertificateNames {
   /** The subject alternative name types for email and DNS (RFC 5280, 4.2.1.6). */

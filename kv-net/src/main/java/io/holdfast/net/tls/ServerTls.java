@@ -1,6 +1,5 @@
 package io.holdfast.net.tls;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.CertifiedKey;
@@ -24,8 +23,6 @@ import javax.net.ssl.SSLException;
  * netty-tcnative-boringssl-static} is on the class path and behaves like the JDK, because the JDK's
  * handshakes are too slow for all clients of a failed node to reconnect within their leases.
  * Immutable.
- *
- * @hidden
  */
 public final class ServerTls {
   static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
@@ -75,7 +72,6 @@ public final class ServerTls {
   }
 
   /** {@return the TLS implementation, and why it is not BoringSSL, for the log} */
-  @Internal
   public String implementation() {
     return implementation;
   }
@@ -92,7 +88,6 @@ public final class ServerTls {
    * @param computations runs the handshake's cryptography
    * @return the handler
    */
-  @Internal
   public SslHandler handler(ByteBufAllocator allocator, Executor computations) {
     SslHandler handler = context.newHandler(allocator, computations);
     handler.setHandshakeTimeoutMillis(0);

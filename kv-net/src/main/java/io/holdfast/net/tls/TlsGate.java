@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Detects from a connection's first byte whether the client uses TLS. It then installs TLS, allows
  * plain text or rejects the client. Buffered input passes to the next handler only after that
  * decision. Confined to the connection's event loop.
- *
- * @hidden
  */
 public final class TlsGate extends ByteToMessageDecoder {
   private static final int TLS_RECORD = 0x16;
@@ -26,8 +24,6 @@ public final class TlsGate extends ByteToMessageDecoder {
 
   /**
    * The callbacks of a {@link TlsGate}, invoked on the event loop.
-   *
-   * @hidden
    */
   public interface Connection {
     /** Sends the initial {@code INFO}, encrypted if TLS is already established. */

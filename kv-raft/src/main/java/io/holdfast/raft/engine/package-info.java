@@ -4,9 +4,7 @@
  * <p>JRaft types stay in this package, its subpackages and {@code io.holdfast.raft.link}, except
  * for {@code Endpoint}, which the cluster package uses to identify peers.
  */
-@Internal
 @NullMarked
 package io.holdfast.raft.engine;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

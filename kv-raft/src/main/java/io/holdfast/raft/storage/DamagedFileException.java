@@ -5,8 +5,6 @@ import java.nio.file.Path;
 
 /**
  * Thrown when a stored file is corrupt or missing. None of its data is served (guarantee G12).
- *
- * @hidden
  */
 public final class DamagedFileException extends DamagedException {
   private static final long serialVersionUID = 1;

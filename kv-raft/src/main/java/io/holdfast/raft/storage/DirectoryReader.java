@@ -11,14 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the snapshot and log of a locked data directory without modifying them.
- *
- * @hidden
  */
 public final class DirectoryReader {
   /**
    * Receives the stored state in order.
-   *
-   * @hidden
    */
   public interface Visitor {
     /** Receives the latest snapshot, if there is one. */

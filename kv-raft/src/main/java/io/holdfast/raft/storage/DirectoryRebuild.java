@@ -13,8 +13,6 @@ import java.util.Set;
  * Gives a data directory new contents, which are first built in a subdirectory. The directory
  * itself is never renamed, since it may be a mount point. After a crash, a server finds the old
  * contents or the new ones, or refuses to start. Not thread-safe.
- *
- * @hidden
  */
 public final class DirectoryRebuild implements Closeable {
   /** The unfinished contents of a directory that was empty. Prevents a start. */

@@ -5,8 +5,6 @@ import io.holdfast.kv.HoldfastException;
 /**
  * Thrown when an intact data directory cannot be opened: it is in use, belongs to another node, has
  * a newer format or is not writable.
- *
- * @hidden
  */
 public final class DirectoryRefusedException extends HoldfastException {
   private static final long serialVersionUID = 1;

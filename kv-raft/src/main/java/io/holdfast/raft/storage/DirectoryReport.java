@@ -15,7 +15,6 @@ import java.util.Optional;
  * @param segments the readable segments, oldest first
  * @param snapshots the valid snapshots, oldest first
  * @param findings the problems found, in file order
- * @hidden
  */
 public record DirectoryReport(
     Path root,
@@ -43,7 +42,6 @@ public record DirectoryReport(
    * @param first the first index, or the next index if empty
    * @param last the last index, or {@code first - 1} if empty
    * @param lastTerm the last record's term, or 0 if empty
-   * @hidden
    */
   public record LogRange(long first, long last, long lastTerm) {}
 
@@ -54,7 +52,6 @@ public record DirectoryReport(
    * @param firstRecord the first retained index, or 0 if none
    * @param lastRecord the last retained index, or 0 if none
    * @param sealed whether the log continues in the next segment
-   * @hidden
    */
   public record SegmentReport(
       Path file,
@@ -70,7 +67,6 @@ public record DirectoryReport(
    *
    * @param lastRecord the last log record that it covers
    * @param term the term of that record
-   * @hidden
    */
   public record SnapshotReport(Path file, int format, long bytes, long lastRecord, long term) {}
 }

@@ -9,8 +9,6 @@ import java.util.List;
 /**
  * A thread-safe file system abstraction. Data is durable only after {@link DiskFile#sync}, and file
  * names only after {@link #syncFolder}. This is advanced API for injecting faults in tests.
- *
- * @hidden
  */
 public interface Disk {
   /**
@@ -50,8 +48,6 @@ public interface Disk {
 
   /**
    * An open file that supports one writer and concurrent readers.
-   *
-   * @hidden
    */
   interface DiskFile extends Closeable {
     /** Returns the size in bytes. */
@@ -77,8 +73,6 @@ public interface Disk {
 
   /**
    * Thrown when the file system is out of space.
-   *
-   * @hidden
    */
   final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;

@@ -5,8 +5,6 @@ import io.holdfast.kv.UnavailableException;
 /**
  * Thrown when there is no disk space for a write. Nothing was written, reads continue, and the
  * write can be retried once space is freed (guarantee G15).
- *
- * @hidden
  */
 public final class DiskFullException extends UnavailableException {
   private static final long serialVersionUID = 1;

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies an entire data directory without modifying it. Unlike startup, it reports all problems
  * rather than the first (guarantees G11 to G13). Not thread-safe.
- *
- * @hidden
  */
 public final class Examination {
   /** Begins the finding for a damaged file without which a node can start. */

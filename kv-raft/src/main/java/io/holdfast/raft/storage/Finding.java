@@ -8,13 +8,10 @@ import java.nio.file.Path;
  * @param file the affected file or directory
  * @param offset the byte offset, or 0 for the whole file
  * @param what a description of the problem
- * @hidden
  */
 public record Finding(Severity severity, Path file, long offset, String what) {
   /**
    * The severity of a finding.
-   *
-   * @hidden
    */
   public enum Severity {
     /** No acknowledged data is affected, and the next start repairs it. */

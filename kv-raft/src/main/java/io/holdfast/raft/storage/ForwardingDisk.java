@@ -7,8 +7,6 @@ import java.util.List;
 
 /**
  * A base class for disk decorators, as thread-safe as its delegate.
- *
- * @hidden
  */
 public abstract class ForwardingDisk implements Disk {
   private final Disk disk;
@@ -70,8 +68,6 @@ public abstract class ForwardingDisk implements Disk {
 
   /**
    * A base class for file decorators.
-   *
-   * @hidden
    */
   public abstract static class ForwardingFile implements DiskFile {
     private final DiskFile file;

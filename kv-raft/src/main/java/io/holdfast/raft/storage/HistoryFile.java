@@ -11,8 +11,6 @@ import java.util.Optional;
  * Stores a summary of a cluster node's committed terms. It lies beside the vote file, where the
  * first release ignores it. A missing or corrupt file is rebuilt as entries are applied. Not
  * thread-safe.
- *
- * @hidden
  */
 public final class HistoryFile {
   private static final Log logger = Log.of(HistoryFile.class);

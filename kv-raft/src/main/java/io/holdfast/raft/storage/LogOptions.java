@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
  * @param snapshotBytes supplies the latest snapshot's size on any thread; this much space plus the
  *     log's size is kept free for the next snapshot (guarantee G15)
  * @param scope the directory ID, disk and fault listener
- * @hidden
  */
 public record LogOptions(
     int segmentBytes,

@@ -7,7 +7,6 @@ package io.holdfast.raft.storage;
  * @param term the Raft term, at least 0
  * @param kind a caller-defined type from 0 to 255
  * @param data the payload, possibly empty
- * @hidden
  */
 @SuppressWarnings(
     "ArrayRecordComponent") // copying would cost one allocation per record on the hottest path

@@ -11,8 +11,6 @@ import java.util.Optional;
 /**
  * Caches the member list so that a restarted node can find its peers before replaying the log. If
  * the file is missing or corrupt, the startup configuration is used. Thread-safe.
- *
- * @hidden
  */
 public final class PeersFile {
   static final String NAME = "peers";
@@ -24,8 +22,6 @@ public final class PeersFile {
 
   /**
    * An encoded member list and its version, which starts at 1.
-   *
-   * @hidden
    */
   public record Peers(long version, String text) {}
 

@@ -10,8 +10,6 @@ import java.nio.file.NotDirectoryException;
 
 /**
  * Describes I/O errors without exception class names.
- *
- * @hidden
  */
 public final class PlainReason {
   private PlainReason() {}

@@ -2,8 +2,6 @@ package io.holdfast.raft.storage;
 
 /**
  * Whether missing files are expected or indicate data loss.
- *
- * @hidden
  */
 public enum Presence {
   /** The directory is not yet initialized, so missing files are created. */

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * (guarantee G12). Writers are blocked only for reads of a few hundred bytes. Not thread-safe.
  *
  * <p>Reads use the page cache, so cached pages are verified in memory rather than on the device.
- *
- * @hidden
  */
 public final class ScrubPass implements AutoCloseable {
   private final Deque<FileScrub> pending = new ArrayDeque<>();

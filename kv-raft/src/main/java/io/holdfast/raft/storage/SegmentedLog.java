@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a {@link StorageFaultException} or {@link DamagedFileException}, all later calls fail.
  * {@link StorageScope#onFault} is notified before the first failing call returns.
- *
- * @hidden
  */
 public final class SegmentedLog implements AutoCloseable {
   private static final Log LOG = Log.of(SegmentedLog.class);

@@ -1,6 +1,5 @@
 package io.holdfast.raft.storage;
 
-import io.holdfast.kv.Internal;
 import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.raft.storage.Disk.DiskFile;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably
  * renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
- *
- * @hidden
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Log LOG = Log.of(SnapshotFolder.class);
@@ -56,7 +53,6 @@ public final class SnapshotFolder implements AutoCloseable {
    * @param lastIncludedIndex the last log index included
    * @param lastIncludedTerm the term of that entry
    * @param opaque caller-defined data, such as the Raft configuration; not copied
-   * @hidden
    */
   @SuppressWarnings("ArrayRecordComponent") // carried from codec to codec, never compared
   public record Meta(long lastIncludedIndex, long lastIncludedTerm, byte[] opaque) {
@@ -156,7 +152,6 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /** Keeps an unfinished draft until it is resumed, another begins, or the folder is closed. */
-  @Internal
   public void suspend(Draft draft) {
     lock.lock();
     try {
@@ -170,7 +165,6 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /** Takes back a suspended draft. Returns false if it has been discarded. */
-  @Internal
   public boolean resume(Draft draft) {
     lock.lock();
     try {
@@ -353,8 +347,6 @@ public final class SnapshotFolder implements AutoCloseable {
 
   /**
    * A durable snapshot. Immutable; usable by any thread.
-   *
-   * @hidden
    */
   public interface Snapshot {
     /** Returns the metadata. */
@@ -384,8 +376,6 @@ public final class SnapshotFolder implements AutoCloseable {
 
   /**
    * A snapshot being written. Confined to one thread at a time.
-   *
-   * @hidden
    */
   public interface Draft extends AutoCloseable {
     /**

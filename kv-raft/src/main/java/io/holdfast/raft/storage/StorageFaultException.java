@@ -6,8 +6,6 @@ import io.holdfast.kv.HoldfastException;
  * Thrown when a storage write or sync fails. The failure is fatal: the write's outcome is unknown,
  * all later calls fail, and the sync is never retried (guarantee G16). Fix the cause and restart
  * the process.
- *
- * @hidden
  */
 public final class StorageFaultException extends HoldfastException {
   private static final long serialVersionUID = 1;

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
  * @param disk the file system
  * @param onFault called before a fatally failing call returns, so that the node can stop first;
  *     must not throw or call the storage
- * @hidden
  */
 public record StorageScope(
     long owner,

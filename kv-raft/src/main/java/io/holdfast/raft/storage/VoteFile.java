@@ -15,8 +15,6 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>A missing or corrupt file is an error, with no fallback, because a node that loses its vote
  * could vote twice (guarantee G13).
- *
- * @hidden
  */
 public final class VoteFile implements AutoCloseable {
   private static final String NAME = "vote";
@@ -48,7 +46,6 @@ public final class VoteFile implements AutoCloseable {
    *
    * @param term the term, at least 0
    * @param votedFor the candidate's ID, or empty if no vote was cast
-   * @hidden
    */
   public record Vote(long term, String votedFor) {
     /** Before the first term. */

@@ -13,8 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses.
  * Thread-safe.
- *
- * @hidden
  */
 public final class WatchedDisk extends ForwardingDisk {
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -27,8 +25,6 @@ public final class WatchedDisk extends ForwardingDisk {
 
   /**
    * A pending operation, compared by identity.
-   *
-   * @hidden
    */
   public static final class Call {
     private final String what;

@@ -6,9 +6,7 @@
  * io.holdfast.raft.storage.StorageFaultException} for fatal write failures and {@link
  * io.holdfast.raft.storage.DiskFullException} for retryable lack of space.
  */
-@Internal
 @NullMarked
 package io.holdfast.raft.storage;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

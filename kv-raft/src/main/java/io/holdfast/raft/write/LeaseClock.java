@@ -9,8 +9,6 @@ import java.time.Duration;
 /**
  * A thread-safe {@link LogClock}. Followers resume it from each applied entry, so that write
  * deadlines use the same time base on every node.
- *
- * @hidden
  */
 public final class LeaseClock {
   private final LogClock clock;

@@ -21,14 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches commands and either proposes them or forwards them to the leader. Each command is
  * completed once, by the node that accepted it. Thread-safe.
- *
- * @hidden
  */
 public final class WritePath {
   /**
    * The node operations needed by the write path. Thread-safe and non-blocking.
-   *
-   * @hidden
    */
   public interface Node {
     /** Returns the consensus group. Called only after it has opened. */

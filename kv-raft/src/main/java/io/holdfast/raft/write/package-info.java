@@ -3,9 +3,7 @@
  * On the leader, {@code Proposer} appends them; on a follower, {@code Forwarder} sends them to the
  * leader's {@code ForwardedWriteHandler}. Commands complete when the originating node applies them.
  */
-@Internal
 @NullMarked
 package io.holdfast.raft.write;
 
-import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

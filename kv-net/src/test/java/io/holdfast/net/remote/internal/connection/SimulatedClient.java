@@ -2,7 +2,6 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.FakeTransport;
-import io.holdfast.net.remote.ForwardingTransport;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.Connection;
 import io.holdfast.net.remote.internal.request.RemoteListener;
@@ -59,11 +58,7 @@ final class SimulatedClient {
     public void serverError(String text) {}
   }
 
-  private final class SimulatedTransport extends ForwardingTransport {
-    SimulatedTransport() {
-      super(new FakeTransport());
-    }
-
+  private final class SimulatedTransport extends FakeTransport {
     @Override
     public CompletionStage<Incoming> request(Outgoing message) {
       return current().request(message);

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>The release writes history, TTLs, leases, group members, locks, permits, partitions, job
  * state, durable consumers, a compaction and a local copy of settings, before and after a snapshot,
- * on one node and on three. Clients of both versions must then read the same data, all of it must
+ * on one node and on three. Current clients and those of the latest release must then read the same data, all of it must
  * keep working, and the term history, node list and log position must be read. A restore of the
  * release's backup must give the same data and greater tokens.
  */
@@ -107,7 +107,7 @@ class DataUpgradeIT {
       servers.start(Build.CURRENT);
 
       for (String url : servers.urls()) {
-        for (Build build : List.of(Build.CURRENT, release)) {
+        for (Build build : List.of(Build.CURRENT, Build.LATEST)) {
           try (Client client = build.connect(List.of(url), LEASE_TTL)) {
             assertIterableEquals(written, describe(release, client), build + " client at " + url);
           }

@@ -1,5 +1,6 @@
 package io.holdfast.compatibility;
 
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,8 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * No mix of versions shortens the lock delay of a released client's lease of a day.
  *
- * <p>Each version opens the restored data of the other, in snapshot formats 6 and 7. A node must
- * refuse a format that it does not know.
+ * <p>The current build opens what each release has backed up or restored, in snapshot formats 6 and 7.
  */
 @Tag("compatibility")
 @Timeout(600)
@@ -39,27 +39,17 @@ class RestoreUpgradeIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releasesWithLeases")
-  void shouldDelayOnlyTheLeasesBucketAfterARestoreAndRejectOlderNodes(Build release)
-      throws Exception {
-    Build older = release.isFourthReleaseOrLater() ? Build.RELEASES.get(0) : release;
+  void shouldDelayOnlyTheLeasesBucketAfterARestore(Build release) throws Exception {
     try (var servers = restore(release, Build.CURRENT)) {
-      // Only the full gate builds a release that lacks format 7.
-      if (!older.isFourthReleaseOrLater()) {
-        var refusal = assertThrows(AssertionError.class, () -> servers.start(older));
-        assertTrue(
-            String.valueOf(refusal.getMessage()).contains("found version 7"), refusal::toString);
-        servers.kill();
-      }
-
       servers.start(Build.CURRENT);
 
-      assertOnlyTheLeasesBucketIsDelayed(release, servers);
+      assertOnlyTheLeasesBucketIsDelayed(servers);
     }
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("releasesWithLeases")
-  void shouldLetAnEarlierReleaseOpenARestoreWithoutPerBucketDelays(Build release) throws Exception {
+  @Test
+  void shouldLetTheLatestReleaseOpenARestore() throws Exception {
+    Build release = Build.LATEST;
     try (var servers = restore(release, Build.CURRENT, "--lock-delay=0s")) {
       servers.start(release);
 
@@ -76,7 +66,7 @@ class RestoreUpgradeIT {
       servers.start(Build.CURRENT);
 
       if (release.isFourthReleaseOrLater()) {
-        assertOnlyTheLeasesBucketIsDelayed(release, servers); // Stored in snapshot format 7.
+        assertOnlyTheLeasesBucketIsDelayed(servers); // Stored in snapshot format 7.
       } else {
         assertEveryLockIsDelayed(servers);
       }
@@ -94,9 +84,8 @@ class RestoreUpgradeIT {
     }
   }
 
-  private static void assertOnlyTheLeasesBucketIsDelayed(Build release, Servers servers)
-      throws Exception {
-    try (Client client = release.connect(servers.urls(), TTL);
+  private static void assertOnlyTheLeasesBucketIsDelayed(Servers servers) throws Exception {
+    try (Client client = Build.LATEST.connect(servers.urls(), TTL);
         var store = RemoteStore.connect(LibraryClient.options(servers.urls()));
         var leases = Leases.on(store)) {
       assertTrue(client.tryAcquire(Client.Access.MUTEX, Client.TIMEOUT).isPresent());

@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>kv-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>kv-node</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -84,11 +89,6 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>kv-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.holdfast</groupId>
-        <artifactId>kv-bench</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

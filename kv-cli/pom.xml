@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>kv-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>kv-node</artifactId>
     </dependency>
     <dependency>
@@ -60,8 +64,12 @@
       <artifactId>kv-console</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-bench</artifactId>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.jr</groupId>
@@ -96,7 +104,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -36,7 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

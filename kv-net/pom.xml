@@ -10,11 +10,11 @@
 
   <artifactId>kv-net</artifactId>
   <name>Holdfast :: Net</name>
-  <description>A NATS-compatible server and a Java client for the key/value store.</description>
+  <description>The Java client for Holdfast and NATS servers, and their wire format.</description>
 
   <properties>
     <java.module.name>io.holdfast.net</java.module.name>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -26,44 +26,9 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The base codecs come with netty-handler: their artifact differs between Netty 4.1 and 4.2. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-buffer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.security</groupId>
-      <artifactId>spring-security-crypto</artifactId>
     </dependency>
     <dependency>
       <groupId>io.github.resilience4j</groupId>
@@ -87,13 +52,8 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -27,19 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-net</artifactId>
-      <!-- Otherwise this module, in test scope, would give the kv-net of holdfast-client Netty in production. -->
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For the server in kv-net. The rest of Netty comes with kv-raft. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
+      <artifactId>kv-server</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -55,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -26,8 +26,6 @@ DEPTHS = {
     "kv-junit-test_holdfast-client-compile": {"netty-codec-http": 3, "netty-handler": 3, "protobuf-java": 4},
     "holdfast-client-compile_kv-junit-test": {"netty-codec-http": 3, "netty-handler": 4, "protobuf-java": 4},
 }
-# Here the kv-net of kv-junit wins, with its Netty. An exclusion would change the depths.
-JUNIT_FIRST = (("kv-junit", "test"), CLIENT)
 PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0"
 os.environ.setdefault("MAVEN_OPTS", " ".join(JAVA[1:]))
 
@@ -100,8 +98,10 @@ def main(scratch):
     runtime, test = resolve(scratch / "projects")
     check_depths(scratch / "projects")
     alone = runtime[PROJECTS[0]]
+    if server := [jar for jar in alone if re.search("/(kv-server|kv-raft|netty|spring-security-crypto)/", jar)]:
+        sys.exit(f"client: holdfast-client brings parts of the server: {server}")
     for project in PROJECTS:
-        changed = {jar for jar in runtime[project] ^ alone if project != JUNIT_FIRST or "/io/netty/" not in jar}
+        changed = runtime[project] ^ alone
         if any(scope == "test" for _, scope in project) and changed:
             sys.exit(f"client: test scope changes production in {project}: {sorted(changed)}")
 

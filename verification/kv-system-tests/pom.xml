@@ -32,7 +32,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The architecture rules and the jcstress run cover these modules too. -->

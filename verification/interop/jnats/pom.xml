@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>kv-net</artifactId>
+      <artifactId>kv-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

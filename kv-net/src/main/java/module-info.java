@@ -1,6 +1,5 @@
 /**
- * The remote store and the NATS server. Start with {@link io.holdfast.net.remote.RemoteStore}. Only
- * the server needs the Netty and bcrypt modules.
+ * The client for Holdfast and NATS servers. Start with {@link io.holdfast.net.remote.RemoteStore}.
  */
 module io.holdfast.net {
   requires transitive io.holdfast.kv;
@@ -10,41 +9,28 @@ module io.holdfast.net {
   requires io.github.resilience4j.core;
   requires io.nats.jnats;
   requires static micrometer.core;
-  requires static spring.security.crypto;
-  requires static io.netty.buffer;
-  requires static io.netty.codec;
-  requires static io.netty.codec.http;
-  requires static io.netty.common;
-  requires static io.netty.handler;
-  requires static io.netty.transport;
-  requires static io.netty.transport.classes.epoll;
-  requires static jdk.management;
   requires org.slf4j;
 
-  exports io.holdfast.net;
-  exports io.holdfast.net.access;
-  exports io.holdfast.net.access.internal to
+  exports io.holdfast.net.internal.json to
       io.holdfast.console,
-      io.holdfast.node;
-  exports io.holdfast.net.connection;
-  exports io.holdfast.net.extension;
-  exports io.holdfast.net.extension.internal to
-      io.holdfast.node;
-  exports io.holdfast.net.http;
-  exports io.holdfast.net.http.internal to
+      io.holdfast.node,
+      io.holdfast.server;
+  exports io.holdfast.net.internal.nkey to
+      io.holdfast.server;
+  exports io.holdfast.net.internal.wire to
       io.holdfast.cli,
-      io.holdfast.console,
-      io.holdfast.node;
-  exports io.holdfast.net.jetstream;
-  exports io.holdfast.net.jetstream.internal.consumer to
-      io.holdfast.cli;
-  exports io.holdfast.net.json;
-  exports io.holdfast.net.protocol;
-  exports io.holdfast.net.protocol.internal to
-      io.holdfast.cli;
+      io.holdfast.node,
+      io.holdfast.server;
   exports io.holdfast.net.remote;
+  exports io.holdfast.net.remote.internal to
+      io.holdfast.cli,
+      io.holdfast.spring;
+  exports io.holdfast.net.remote.internal.bucket to
+      io.holdfast.cli;
   exports io.holdfast.net.remote.internal.connection to
+      io.holdfast.cli,
       io.nats.jnats;
-  exports io.holdfast.net.server;
+  exports io.holdfast.net.remote.internal.request to
+      io.holdfast.cli;
   exports io.holdfast.net.tls;
 }

@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.PortOffsets;
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -32,7 +32,7 @@ import io.holdfast.cli.support.OptionHelp;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.cli.support.UserLocale;
 import io.holdfast.kv.NotFoundException;
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;

@@ -1,6 +1,6 @@
 package io.holdfast.cli;
 
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

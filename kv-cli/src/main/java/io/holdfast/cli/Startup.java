@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.support.ClientOptions;
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import io.holdfast.net.remote.internal.connection.ClientLibraries;
 import java.security.Security;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
-import io.holdfast.testkit.NatsServerProcess;
+import io.holdfast.simulation.support.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

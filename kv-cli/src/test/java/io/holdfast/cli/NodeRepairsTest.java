@@ -14,7 +14,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.cluster.ClusterControl;
-import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.LocalStore;
 import io.holdfast.locks.Leases;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.node.TroubledDisk;

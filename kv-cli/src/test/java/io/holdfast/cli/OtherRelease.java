@@ -15,7 +15,7 @@ final class OtherRelease extends URLClassLoader {
 
   OtherRelease() throws IOException {
     super(new URL[0], ClassLoader.getPlatformClassLoader());
-    definePackage("io.holdfast.raft.cluster", null, null, null, null, VERSION, null, null);
+    definePackage("io.holdfast.raft.internal.cluster", null, null, null, null, VERSION, null, null);
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       addURL(Path.of(entry).toUri().toURL());
     }

@@ -12,7 +12,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.LockLayout;
-import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.LocalStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.net.access.AccessRules;

@@ -1,8 +1,8 @@
 package io.holdfast.node;
 
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.Disk.DiskFile;
-import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.Disk.DiskFile;
+import io.holdfast.raft.internal.storage.Disk.NoSpaceException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -1,17 +1,16 @@
 package io.holdfast.config;
 
-import io.holdfast.kv.store.MemoryStore;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Operation;
-import io.holdfast.kv.command.Command;
-import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.testkit.CallingThreads;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.kv.internal.engine.command.Command;
+import io.holdfast.kv.internal.engine.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
+import io.holdfast.simulation.support.CallingThreads;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;

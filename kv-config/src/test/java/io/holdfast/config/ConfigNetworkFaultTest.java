@@ -2,10 +2,10 @@ package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
-import io.holdfast.testkit.simulation.FaultPlan;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.FaultPlan;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

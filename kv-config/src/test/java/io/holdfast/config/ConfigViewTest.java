@@ -12,7 +12,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WriteOptions;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;

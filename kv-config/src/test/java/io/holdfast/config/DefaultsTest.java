@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.WriteOptions;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

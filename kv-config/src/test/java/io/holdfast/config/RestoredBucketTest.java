@@ -13,7 +13,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

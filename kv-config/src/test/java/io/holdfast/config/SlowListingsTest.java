@@ -7,7 +7,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

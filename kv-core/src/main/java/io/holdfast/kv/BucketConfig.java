@@ -1,7 +1,7 @@
 package io.holdfast.kv;
 
 import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 public record BucketSource(
     String bucket, List<Mapping> mappings, long startRevision, long startEpochNanos) {
   /**
-   * A subject mapping; see {@link io.holdfast.kv.subject.SubjectTransform}.
+   * A subject mapping; see {@code SubjectTransform}.
    *
    * @param source the subject pattern to match
    * @param destination the template for the new subject

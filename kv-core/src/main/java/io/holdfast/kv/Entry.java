@@ -1,7 +1,6 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.internal.HeaderText;
-import io.holdfast.kv.internal.AuthorHeader;
+import io.holdfast.kv.internal.text.HeaderText;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;

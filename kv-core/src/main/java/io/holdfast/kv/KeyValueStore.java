@@ -1,6 +1,5 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.internal.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,9 +1,9 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.internal.Wildcards;
-import java.util.List;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
+import io.holdfast.kv.internal.text.Wildcards;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).

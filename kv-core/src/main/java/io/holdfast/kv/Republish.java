@@ -6,7 +6,7 @@ package io.holdfast.kv;
  * Immutable.
  *
  * @param source the subject pattern to match; {@code >} matches all
- * @param destination the new subject; see {@link io.holdfast.kv.subject.SubjectTransform}
+ * @param destination the new subject; see {@code SubjectTransform}
  * @param headersOnly whether to omit the value
  */
 public record Republish(String source, String destination, boolean headersOnly) {}

@@ -1,6 +1,6 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 
 /**

@@ -1,10 +1,7 @@
 /**
  * The key/value API: stores, buckets, entries, conditions, watches and exceptions.
  *
- * <p>Start with {@link io.holdfast.kv.KeyValueStore} and {@link io.holdfast.kv.Bucket}. Internally,
- * a write becomes a command ({@code command}), is ordered and persisted ({@code log}), applied
- * ({@code state}) and delivered to watchers ({@code watch}). The {@code store} package connects
- * these parts.
+ * <p>Start with {@link io.holdfast.kv.KeyValueStore} and {@link io.holdfast.kv.Bucket}.
  */
 @NullMarked
 package io.holdfast.kv;

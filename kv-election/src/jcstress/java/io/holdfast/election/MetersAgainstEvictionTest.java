@@ -2,7 +2,7 @@ package io.holdfast.election;
 
 import io.holdfast.election.internal.UsedMeters;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;

@@ -1,7 +1,7 @@
 package io.holdfast.election;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -3,7 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.internal.client.LockClient;
 import io.holdfast.locks.internal.mutex.GuardedSection;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.openjdk.jcstress.annotations.Actor;

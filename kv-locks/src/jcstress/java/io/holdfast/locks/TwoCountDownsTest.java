@@ -1,7 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.internal.client.LockClient;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.util.SplittableRandom;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Expect;

@@ -1,6 +1,6 @@
 package io.holdfast.locks;
 
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import java.util.concurrent.SynchronousQueue;

@@ -3,7 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

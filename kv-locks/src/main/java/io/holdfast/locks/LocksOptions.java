@@ -5,7 +5,7 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.internal.LockLayout.Purpose;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.session.SynchronizedRandom;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,6 +1,6 @@
 package io.holdfast.locks;
 
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.io.Serializable;
 import java.time.Duration;
 

@@ -1,7 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;

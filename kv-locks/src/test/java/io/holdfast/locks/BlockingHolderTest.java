@@ -9,7 +9,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.protocol.HostLabel;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -14,7 +14,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.hold.ClosingClient;
 import io.holdfast.locks.internal.hold.HeldLock;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

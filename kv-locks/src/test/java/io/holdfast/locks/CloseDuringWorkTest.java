@@ -13,7 +13,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Futures;
 import io.holdfast.locks.internal.hold.AsyncSection;
 import io.holdfast.locks.internal.hold.ClosingClient;
-import io.holdfast.testkit.LogText;
+import io.holdfast.simulation.support.LogText;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.LimitExceededException;
-import io.holdfast.kv.command.Command;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.kv.internal.engine.command.Command;
+import io.holdfast.kv.internal.engine.store.LocalStore;
+import io.holdfast.kv.internal.engine.table.StateUsage;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

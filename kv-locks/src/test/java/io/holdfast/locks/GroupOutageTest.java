@@ -4,9 +4,9 @@ import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.testkit.simulation.FaultPlan;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.FaultPlan;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

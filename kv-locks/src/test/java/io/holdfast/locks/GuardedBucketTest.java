@@ -14,7 +14,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.locks.fencing.FencedBucket;
-import io.holdfast.testkit.internal.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingBucket;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

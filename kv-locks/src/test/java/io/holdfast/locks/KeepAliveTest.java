@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.LeaseKeeper;
+import io.holdfast.kv.internal.LeaseKeeper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.testkit.CallingThreads;
-import io.holdfast.testkit.LogText;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.CallingThreads;
+import io.holdfast.simulation.support.ForwardingScheduler;
+import io.holdfast.simulation.support.LogText;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.Callable;

@@ -19,7 +19,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.internal.protocol.HostLabel;
-import io.holdfast.testkit.internal.ForwardingStore;
+import io.holdfast.simulation.support.ForwardingStore;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

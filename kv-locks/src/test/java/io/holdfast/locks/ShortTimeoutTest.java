@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.simulation.FaultPlan;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.VirtualTime;
 import io.holdfast.testkit.Eventually;
-import io.holdfast.testkit.internal.VirtualTime;
-import io.holdfast.testkit.simulation.FaultPlan;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;

@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.internal.inspect.ChainReader;
 import io.holdfast.testkit.Eventually;

@@ -6,23 +6,29 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.internal.LibraryVersions;
-import io.holdfast.kv.internal.Release;
 import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.internal.backup.BackupFormat;
+import io.holdfast.kv.internal.engine.store.LocalStore;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.access.AccessRules;
-import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
+import io.holdfast.net.server.internal.NatsServer;
 import io.holdfast.net.tls.TlsOptions;
-import io.holdfast.raft.DiskLimits;
-import io.holdfast.raft.DurableNode;
+import io.holdfast.node.internal.assembly.ClusterSetting;
+import io.holdfast.node.internal.assembly.HttpSettings;
+import io.holdfast.node.internal.assembly.MonitoringServer;
+import io.holdfast.node.internal.assembly.NodeAssembly;
+import io.holdfast.node.internal.assembly.NodeParts;
+import io.holdfast.node.internal.assembly.NodeReloader;
+import io.holdfast.node.internal.assembly.NodeSettings;
+import io.holdfast.node.internal.assembly.QuotaSetting;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.ScrubOptions;
-import io.holdfast.raft.cluster.PeerAddress;
-import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.internal.cluster.PeerAddress;
+import io.holdfast.raft.internal.options.DiskLimits;
+import io.holdfast.raft.internal.options.ScrubOptions;
+import io.holdfast.raft.internal.storage.Disk;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -428,7 +434,7 @@ public final class HoldfastNode implements AutoCloseable {
      * persists until changed, and applies to the whole cluster. The default is a quarter of the
      * heap.
      *
-     * @param bytes the limit, as measured by {@link io.holdfast.kv.watch.StateUsage}
+     * @param bytes the limit, as measured by {@code StateUsage}
      * @return this builder
      * @throws InvalidArgumentException if it is below 1
      */

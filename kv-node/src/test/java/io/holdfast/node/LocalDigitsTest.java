@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
-import io.holdfast.kv.log.MemberList;
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.Roster;
+import io.holdfast.kv.internal.engine.log.MemberList;
+import io.holdfast.raft.internal.cluster.Roster;
 import io.holdfast.raft.internal.node.NodeIdentity;
-import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.internal.options.ClusterOptions;
+import io.holdfast.raft.internal.storage.DataDirectory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.holdfast.node;
 
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.Disk.DiskFile;
-import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.Disk.DiskFile;
+import io.holdfast.raft.internal.storage.Disk.NoSpaceException;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -12,22 +12,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The real disk until told to fail or to be full. Thread-safe: its switches are volatile. */
-final class UnreliableDisk {
+public final class UnreliableDisk {
   private final Disk real = Disk.real();
   private volatile boolean failing;
   private volatile boolean full;
 
   /** Every sync from now on fails. */
-  void failSyncs() {
+  public void failSyncs() {
     failing = true;
   }
 
   /** New files get no space while this is on. */
-  void full(boolean on) {
+  public void full(boolean on) {
     full = on;
   }
 
-  Disk disk() {
+  public Disk disk() {
     return proxy(
         Disk.class,
         (self, method, arguments) -> {

@@ -1,35 +1,10 @@
 package io.holdfast.raft;
 
-import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.internal.backup.BackupFormat;
-import io.holdfast.kv.internal.backup.BackupInput;
-import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.state.SnapshotRestore;
-import io.holdfast.kv.state.StateMachine;
-import io.holdfast.kv.time.DurationText;
-import io.holdfast.raft.cluster.Birth;
-import io.holdfast.raft.engine.OfflineGroup;
-import io.holdfast.raft.internal.disk.NodeStorage;
-import io.holdfast.raft.internal.node.NodeIdentity;
-import io.holdfast.raft.internal.node.RestoredCluster;
-import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.DirectoryRebuild;
-import io.holdfast.raft.storage.DirectoryRefusedException;
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.Fsync;
-import java.io.BufferedOutputStream;
+import io.holdfast.raft.internal.store.DirectoryRecovery;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Creates a new store from a backup or from one node's data directory. The result starts standalone

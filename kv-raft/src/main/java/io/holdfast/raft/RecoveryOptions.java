@@ -3,7 +3,7 @@ package io.holdfast.raft;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.cluster.ProgressListener;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,4 @@
-/**
- * Persistent stores, either standalone or replicated with Raft. Start with {@link
- * io.holdfast.raft.DurableStore}.
- */
+/** Restores and recovers data directories ({@link io.holdfast.raft.Recovery}), and names the certificates of a cluster's nodes. */
 @NullMarked
 package io.holdfast.raft;
 

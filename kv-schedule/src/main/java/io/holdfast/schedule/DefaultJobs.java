@@ -11,7 +11,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;

@@ -2,7 +2,7 @@ package io.holdfast.schedule;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.RetryPolicy;

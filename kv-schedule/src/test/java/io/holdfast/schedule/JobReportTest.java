@@ -12,7 +12,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobReport.State;
 import io.holdfast.schedule.internal.model.Ticks;
-import io.holdfast.testkit.internal.VirtualTime;
+import io.holdfast.simulation.support.VirtualTime;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.time.ZoneId;

@@ -18,7 +18,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Run.Outcome;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.Ticks;
-import io.holdfast.testkit.internal.VirtualTime;
+import io.holdfast.simulation.support.VirtualTime;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -3,13 +3,13 @@ package io.holdfast.schedule;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.watch.StoreView;
+import io.holdfast.kv.internal.engine.table.StoreView;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.schedule.internal.model.Ticks;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

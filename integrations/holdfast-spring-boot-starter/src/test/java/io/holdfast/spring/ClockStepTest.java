@@ -6,7 +6,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.HoldfastNode;
-import io.holdfast.testkit.TestAuthority;
+import io.holdfast.simulation.support.TestAuthority;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -1,5 +1,6 @@
 package io.holdfast.junit;
 
+import io.holdfast.junit.internal.RunningThreads;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;

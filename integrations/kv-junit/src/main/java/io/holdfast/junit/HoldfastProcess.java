@@ -1,11 +1,11 @@
 package io.holdfast.junit;
 
+import io.holdfast.junit.internal.IdleSkips;
+import io.holdfast.junit.internal.ProcessStore;
+import io.holdfast.junit.internal.SharedLog;
+import io.holdfast.junit.internal.TestScheduler;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.command.CommandRules;
-import io.holdfast.kv.internal.SkippingClock.Punctual;
-import io.holdfast.kv.state.StateMachine;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.kv.store.LogBackedStore;
+import io.holdfast.kv.internal.time.SkippingClock.Punctual;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;

@@ -1,9 +1,7 @@
 package io.holdfast.junit;
 
-import io.holdfast.kv.store.ProcessStore;
-import io.holdfast.net.extension.ExtensionService;
-import io.holdfast.net.server.NatsServer;
-import io.holdfast.net.server.ServerOptions;
+import io.holdfast.junit.internal.ProcessStore;
+import io.holdfast.net.server.internal.NatsServer;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

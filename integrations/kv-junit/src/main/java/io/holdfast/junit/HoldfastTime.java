@@ -1,5 +1,6 @@
 package io.holdfast.junit;
 
+import io.holdfast.junit.internal.TestScheduler;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;

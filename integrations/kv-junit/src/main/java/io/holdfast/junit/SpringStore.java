@@ -1,7 +1,7 @@
 package io.holdfast.junit;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.internal.SharedScheduler;
+import io.holdfast.kv.internal.time.SharedScheduler;
 import io.holdfast.locks.Locks;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,5 +1,6 @@
 package io.holdfast.junit;
 
+import io.holdfast.junit.internal.HeldLocks;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import java.util.ArrayList;

@@ -1,17 +1,10 @@
 package io.holdfast.junit;
 
-import io.holdfast.kv.Entry;
-import io.holdfast.kv.command.Command;
-import io.holdfast.kv.command.MessageId;
-import io.holdfast.kv.internal.Durations;
-import io.holdfast.kv.log.CommandLog;
-import io.holdfast.kv.log.DirectLog;
-import io.holdfast.kv.state.StateMachine;
-import io.holdfast.kv.watch.BucketView;
-import java.time.Duration;
+import io.holdfast.junit.internal.IdleSkips;
+import io.holdfast.junit.internal.SharedLog;
+import io.holdfast.junit.internal.TestScheduler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** An in-memory store, its clock, and the simulated processes that use both. Thread-safe. */
 final class TestWorld implements AutoCloseable {

@@ -3,7 +3,7 @@ package io.holdfast.junit;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
-import io.holdfast.testkit.NatsServerProcess;
+import io.holdfast.simulation.support.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

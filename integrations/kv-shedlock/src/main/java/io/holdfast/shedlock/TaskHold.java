@@ -5,7 +5,7 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LocksOptions;

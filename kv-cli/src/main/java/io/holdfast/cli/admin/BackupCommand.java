@@ -5,7 +5,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

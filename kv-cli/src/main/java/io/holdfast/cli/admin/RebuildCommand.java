@@ -7,7 +7,7 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.raft.Recovery;
 import io.holdfast.raft.RecoveryOptions;
 import io.holdfast.raft.RecoveryReport;

@@ -5,7 +5,7 @@ import io.holdfast.cli.support.Json;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.Hold;
-import io.holdfast.net.http.internal.Exchange;
+import io.holdfast.net.server.internal.http.Exchange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.holdfast.cli.agent;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.net.http.internal.Exchange;
+import io.holdfast.net.server.internal.http.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.net.http.Answer;
+import io.holdfast.net.server.internal.http.Answer;
 import java.util.Map;
 
 /** Formats the agent's complete responses. */

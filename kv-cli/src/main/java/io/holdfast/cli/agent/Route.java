@@ -1,6 +1,6 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.net.http.internal.Exchange;
+import io.holdfast.net.server.internal.http.Exchange;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.holdfast.cli.agent;
 
 import io.holdfast.cli.support.Fields;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.hold.HeldLock;
-import io.holdfast.net.http.Answer;
-import io.holdfast.net.http.internal.Exchange;
+import io.holdfast.net.server.internal.http.Answer;
+import io.holdfast.net.server.internal.http.Exchange;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

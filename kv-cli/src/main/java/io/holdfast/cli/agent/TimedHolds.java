@@ -2,8 +2,8 @@ package io.holdfast.cli.agent;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.OverloadedException;
-import io.holdfast.net.http.Answer;
-import io.holdfast.net.http.internal.Exchange;
+import io.holdfast.net.server.internal.http.Answer;
+import io.holdfast.net.server.internal.http.Exchange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

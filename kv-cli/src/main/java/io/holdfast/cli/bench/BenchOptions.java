@@ -1,9 +1,8 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.BenchPlan;
-import io.holdfast.bench.load.LoadOptions;
-import io.holdfast.bench.load.Row;
-import io.holdfast.bench.load.Workload;
+import io.holdfast.cli.bench.load.LoadOptions;
+import io.holdfast.cli.bench.load.Row;
+import io.holdfast.cli.bench.load.Workload;
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;

@@ -1,16 +1,16 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.jnats.NatsTarget;
-import io.holdfast.bench.process.FreePorts;
-import io.holdfast.bench.process.Network;
-import io.holdfast.bench.process.ProcessWorkspace;
-import io.holdfast.bench.target.BenchTarget;
-import io.holdfast.bench.target.Durability;
-import io.holdfast.bench.target.ServerKind;
+import io.holdfast.cli.bench.jnats.NatsTarget;
+import io.holdfast.cli.bench.process.Network;
+import io.holdfast.cli.bench.target.BenchTarget;
+import io.holdfast.cli.bench.target.Durability;
+import io.holdfast.cli.bench.target.ServerKind;
 import io.holdfast.cli.support.CliProcess;
+import io.holdfast.cli.support.FreePorts;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;

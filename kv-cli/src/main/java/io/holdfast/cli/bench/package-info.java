@@ -1,6 +1,4 @@
-/**
- * The {@code holdfast bench} command, which turns its options into a plan for the kv-bench module.
- */
+/** The {@code holdfast bench} command, which runs a plan against several servers in interleaved rounds. */
 @NullMarked
 package io.holdfast.cli.bench;
 

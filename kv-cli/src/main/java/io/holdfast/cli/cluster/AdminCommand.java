@@ -5,7 +5,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.net.remote.ClusterClient;
+import io.holdfast.net.remote.internal.ClusterClient;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;

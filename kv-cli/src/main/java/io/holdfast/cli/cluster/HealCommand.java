@@ -3,7 +3,7 @@ package io.holdfast.cli.cluster;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.cluster.ClusterControl;
-import io.holdfast.net.remote.ClusterClient;
+import io.holdfast.net.remote.internal.ClusterClient;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -2,7 +2,7 @@ package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.cluster.PeerAddress;
+import io.holdfast.raft.internal.cluster.PeerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;

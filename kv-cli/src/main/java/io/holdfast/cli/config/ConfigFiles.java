@@ -1,9 +1,9 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.SecretFiles;
 import io.holdfast.kv.internal.TextDecoder;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

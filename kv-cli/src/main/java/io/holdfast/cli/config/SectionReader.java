@@ -2,9 +2,9 @@ package io.holdfast.cli.config;
 
 import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
-import io.holdfast.kv.time.DurationText;
-import io.holdfast.net.protocol.internal.GoDuration;
+import io.holdfast.kv.internal.text.DurationText;
+import io.holdfast.kv.internal.text.Excerpt;
+import io.holdfast.net.internal.wire.GoDuration;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;

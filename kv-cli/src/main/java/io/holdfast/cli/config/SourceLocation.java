@@ -1,7 +1,7 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.nio.file.Path;
 
 /** A location in a configuration file. Line numbers start at 1. */

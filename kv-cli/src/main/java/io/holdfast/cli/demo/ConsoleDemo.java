@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.election.Partitions;
@@ -9,7 +9,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.Leases;

@@ -1,12 +1,12 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.FreePorts;
-import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.support.CliProcess;
+import io.holdfast.cli.support.FreePorts;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;

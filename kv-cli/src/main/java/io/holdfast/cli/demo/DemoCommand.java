@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.LogLevel;
+import io.holdfast.cli.support.ProcessWorkspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

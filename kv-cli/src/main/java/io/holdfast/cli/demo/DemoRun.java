@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.cli.support.ProcessWorkspace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.support.CliProcess;
+import io.holdfast.cli.support.ProcessWorkspace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

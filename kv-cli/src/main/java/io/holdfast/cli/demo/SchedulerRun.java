@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.support.CliProcess;
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.cli.support.ProcessWorkspace;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;

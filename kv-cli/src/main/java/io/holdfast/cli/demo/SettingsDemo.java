@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;

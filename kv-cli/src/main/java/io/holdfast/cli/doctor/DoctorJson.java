@@ -1,10 +1,10 @@
 package io.holdfast.cli.doctor;
 
 import io.holdfast.cli.support.Fields;
-import io.holdfast.raft.storage.DirectoryReport;
-import io.holdfast.raft.storage.DirectoryReport.SegmentReport;
-import io.holdfast.raft.storage.DirectoryReport.SnapshotReport;
-import io.holdfast.raft.storage.Finding;
+import io.holdfast.raft.internal.storage.DirectoryReport;
+import io.holdfast.raft.internal.storage.DirectoryReport.SegmentReport;
+import io.holdfast.raft.internal.storage.DirectoryReport.SnapshotReport;
+import io.holdfast.raft.internal.storage.Finding;
 import java.util.Locale;
 import java.util.Map;
 

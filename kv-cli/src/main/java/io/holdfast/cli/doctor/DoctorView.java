@@ -1,9 +1,9 @@
 package io.holdfast.cli.doctor;
 
-import io.holdfast.raft.storage.DirectoryReport;
-import io.holdfast.raft.storage.DirectoryReport.SegmentReport;
-import io.holdfast.raft.storage.Examination;
-import io.holdfast.raft.storage.Finding.Severity;
+import io.holdfast.raft.internal.storage.DirectoryReport;
+import io.holdfast.raft.internal.storage.DirectoryReport.SegmentReport;
+import io.holdfast.raft.internal.storage.Finding.Severity;
+import io.holdfast.raft.internal.storage.check.Examination;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

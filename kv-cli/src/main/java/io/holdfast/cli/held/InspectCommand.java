@@ -1,6 +1,5 @@
 package io.holdfast.cli.held;
 
-import io.holdfast.net.remote.ConnectedStore;
 import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.Bucket;
@@ -17,7 +16,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
-import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.net.remote.internal.ConnectedStore;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.List;

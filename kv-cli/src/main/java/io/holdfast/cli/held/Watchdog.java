@@ -1,6 +1,6 @@
 package io.holdfast.cli.held;
 
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

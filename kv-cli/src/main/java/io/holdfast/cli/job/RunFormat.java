@@ -3,7 +3,7 @@ package io.holdfast.cli.job;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Table;
 import io.holdfast.cli.support.TerminalText;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.schedule.PendingAttempt;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.kv;
 
 import io.holdfast.kv.BucketConfig;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

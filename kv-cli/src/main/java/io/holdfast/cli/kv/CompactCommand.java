@@ -6,7 +6,7 @@ import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

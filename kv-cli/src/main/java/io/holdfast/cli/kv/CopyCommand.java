@@ -12,7 +12,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.internal.LockLayout;
-import io.holdfast.net.remote.BucketCopy;
+import io.holdfast.net.remote.internal.BucketCopy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

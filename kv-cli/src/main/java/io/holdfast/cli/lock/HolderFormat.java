@@ -5,7 +5,7 @@ import static io.holdfast.locks.internal.protocol.HolderText.who;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.inspect.LockEntry;
 import io.holdfast.locks.internal.inspect.LockState;

@@ -14,7 +14,7 @@ import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LeaseStatus;

@@ -3,7 +3,7 @@ package io.holdfast.cli.server;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Repeating;
+import io.holdfast.kv.internal.time.Repeating;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.node.HoldfastNode;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

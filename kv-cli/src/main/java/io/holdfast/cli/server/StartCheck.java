@@ -3,7 +3,7 @@ package io.holdfast.cli.server;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.cli.config.UnsetVariables;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.tls.PemFiles;
+import io.holdfast.kv.internal.tls.PemFiles;
 import io.holdfast.node.internal.FileVerdict;
 import io.holdfast.node.internal.FileVerdict.Severity;
 import io.holdfast.raft.PeerTls;

@@ -25,7 +25,7 @@ import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
-import io.holdfast.net.remote.ClusterClient;
+import io.holdfast.net.remote.internal.ClusterClient;
 import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
 import java.time.Duration;

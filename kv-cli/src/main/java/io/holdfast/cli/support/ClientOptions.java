@@ -1,12 +1,12 @@
 package io.holdfast.cli.support;
 
-import io.holdfast.net.remote.ClusterClient;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.net.remote.internal.ClusterClient;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.support;
 
-import io.holdfast.kv.internal.Excerpt;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

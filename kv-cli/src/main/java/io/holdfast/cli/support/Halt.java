@@ -1,6 +1,6 @@
 package io.holdfast.cli.support;
 
-import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.internal.thread.DaemonThreads;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

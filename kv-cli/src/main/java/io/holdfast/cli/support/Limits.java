@@ -1,7 +1,7 @@
 package io.holdfast.cli.support;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 
 /** Validates option values, with errors that name the option. */

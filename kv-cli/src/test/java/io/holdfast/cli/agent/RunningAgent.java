@@ -8,7 +8,7 @@ import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.net.http.HttpEndpoint;
+import io.holdfast.net.server.internal.http.HttpEndpoint;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.machine.ProcessUsage;
+import io.holdfast.cli.bench.machine.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.jnats.NatsTarget;
-import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.cli.bench.jnats.NatsTarget;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.election.Elections;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.process.FreePorts;
-import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.support.CliProcess;
+import io.holdfast.cli.support.FreePorts;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.bench;
 
-import io.holdfast.bench.jnats.NatsTarget;
-import io.holdfast.bench.machine.ProcessUsage;
-import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.cli.bench.jnats.NatsTarget;
+import io.holdfast.cli.bench.machine.ProcessUsage;
+import io.holdfast.cli.support.ProcessWorkspace;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;

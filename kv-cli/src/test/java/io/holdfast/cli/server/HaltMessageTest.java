@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.node.HoldfastNode;
-import io.holdfast.raft.storage.StorageFaultException;
+import io.holdfast.raft.internal.storage.StorageFaultException;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

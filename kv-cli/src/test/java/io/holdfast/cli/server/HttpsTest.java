@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.cluster.init.GeneratedCluster;
-import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

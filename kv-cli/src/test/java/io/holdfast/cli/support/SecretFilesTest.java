@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.CommandOutput;
 import io.holdfast.cli.cluster.init.GeneratedCluster;
-import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.node.HoldfastNode;

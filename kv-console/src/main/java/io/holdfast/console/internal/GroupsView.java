@@ -7,7 +7,7 @@ import io.holdfast.locks.Group;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.holdfast.console.internal;
 
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import io.holdfast.schedule.PendingAttempt;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;

@@ -2,7 +2,7 @@ package io.holdfast.console.internal;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.protocol.StoredLease;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import java.time.Instant;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import io.holdfast.locks.internal.inspect.WaitGraph;
 import io.holdfast.locks.internal.protocol.HolderText;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.ScheduleLabel;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.holdfast.election.Partitions.Owner;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.election.internal.partition.Trouble;
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.holdfast.console.internal;
 
 import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;

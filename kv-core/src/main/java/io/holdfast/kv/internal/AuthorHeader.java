@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.internal.text.HeaderText;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Stores the user who wrote an entry in the last line of its headers. The state machine depends on

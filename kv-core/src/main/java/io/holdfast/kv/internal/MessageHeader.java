@@ -3,6 +3,8 @@ package io.holdfast.kv.internal;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.internal.text.Excerpt;
+import io.holdfast.kv.internal.text.HeaderText;
 import java.util.Optional;
 
 /** Stores the reason for a change of settings in a header of each entry that it writes. */

@@ -5,20 +5,17 @@ import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Republish;
 import io.holdfast.kv.Transaction;
-import io.holdfast.kv.subject.SubjectTransform;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import io.holdfast.kv.command.MessageId;
 
 /** Validates the parts of a request, in the same way in a client and in a store. */
 public final class RequestRules {

@@ -1,8 +1,8 @@
 package io.holdfast.kv.internal;
 
 import io.holdfast.kv.internal.logging.Log;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;

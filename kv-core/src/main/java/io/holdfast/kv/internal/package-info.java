@@ -1,4 +1,4 @@
-/** Utilities shared by Holdfast's modules. Not API. */
+/** Helpers that several modules share, built on the key/value API. */
 @NullMarked
 package io.holdfast.kv.internal;
 

@@ -1,13 +1,9 @@
 package io.holdfast.kv.store;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.command.CommandRules;
-import io.holdfast.kv.log.DirectLog;
-import io.holdfast.kv.state.StateMachine;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.kv.time.ThreadScheduler;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens non-persistent, in-process stores for tests and experiments. */

@@ -1,4 +1,4 @@
-/** The in-memory store and the log-based implementation shared by all local stores. */
+/** The in-memory store. */
 @NullMarked
 package io.holdfast.kv.store;
 

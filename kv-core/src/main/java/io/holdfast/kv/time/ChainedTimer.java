@@ -1,5 +1,6 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 
 /** The default implementation of {@link Scheduler#repeat}. Thread-safe. */

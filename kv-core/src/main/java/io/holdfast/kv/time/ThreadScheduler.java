@@ -1,7 +1,8 @@
 package io.holdfast.kv.time;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.internal.logging.HandOff;
+import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.kv.internal.thread.Offer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;

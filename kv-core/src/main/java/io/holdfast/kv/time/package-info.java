@@ -1,4 +1,4 @@
-/** Injectable clocks and schedulers, and the executors built on them. */
+/** Injectable clocks and schedulers. */
 @NullMarked
 package io.holdfast.kv.time;
 

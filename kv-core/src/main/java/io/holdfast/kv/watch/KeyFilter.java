@@ -1,6 +1,7 @@
 package io.holdfast.kv.watch;
 
-import io.holdfast.kv.internal.Wildcards;
+import java.util.Collections;
+import io.holdfast.kv.internal.text.Wildcards;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,14 +75,14 @@ public final class KeyFilter {
     return false;
   }
 
-  /** Returns the patterns without a wildcard. Do not modify. */
-  Set<String> keys() {
-    return keys;
+  /** Returns the patterns without a wildcard. */
+  public Set<String> keys() {
+    return Collections.unmodifiableSet(keys);
   }
 
-  /** Returns the literal prefix of each pattern with a wildcard. Do not modify. */
-  List<String> prefixes() {
-    return literalPrefixes;
+  /** Returns the literal prefix of each pattern with a wildcard. */
+  public List<String> prefixes() {
+    return Collections.unmodifiableList(literalPrefixes);
   }
 
   /** Returns the most comparisons that {@link #matches} makes for one key. */

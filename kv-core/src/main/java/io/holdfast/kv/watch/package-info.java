@@ -1,6 +1,4 @@
-/**
- * Lock-free read views, and cursors that follow a bucket's revisions without a queue per watcher.
- */
+/** Key filters, as listings and watches take them. */
 @NullMarked
 package io.holdfast.kv.watch;
 

@@ -1,6 +1,6 @@
 package io.holdfast.election.internal;
 
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 

@@ -5,7 +5,7 @@ import io.holdfast.election.Elections;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.holdfast.election.CandidacyState;
 import io.holdfast.kv.internal.MeterSet;
+import io.holdfast.kv.internal.time.ListenerCall;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;

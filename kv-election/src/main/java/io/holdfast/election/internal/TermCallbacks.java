@@ -4,8 +4,8 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.ListenerCall;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
+import io.holdfast.kv.internal.time.ListenerCall;
 import io.holdfast.kv.time.Scheduler;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedClient;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;

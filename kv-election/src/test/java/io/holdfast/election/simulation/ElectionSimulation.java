@@ -1,9 +1,9 @@
 package io.holdfast.election.simulation;
 
 import io.holdfast.election.Elections;
-import io.holdfast.testkit.internal.SeedRunner;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.SeedRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

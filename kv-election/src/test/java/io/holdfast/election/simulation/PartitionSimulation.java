@@ -5,7 +5,7 @@ import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.partition.VirtualWorker;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

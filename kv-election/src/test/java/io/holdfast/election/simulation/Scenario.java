@@ -1,6 +1,6 @@
 package io.holdfast.election.simulation;
 
-import io.holdfast.testkit.simulation.FaultPlan;
+import io.holdfast.simulation.FaultPlan;
 import java.time.Duration;
 import java.util.SplittableRandom;
 

@@ -2,7 +2,7 @@ package io.holdfast.locks.fencing;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

@@ -5,8 +5,8 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
-import io.holdfast.testkit.internal.ForwardingBucket;
-import io.holdfast.testkit.internal.ForwardingStore;
+import io.holdfast.simulation.support.ForwardingBucket;
+import io.holdfast.simulation.support.ForwardingStore;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 

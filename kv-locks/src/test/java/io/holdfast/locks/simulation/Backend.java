@@ -2,7 +2,7 @@ package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedClient;
 
 /** The kind of server that locks are on. */
 enum Backend {

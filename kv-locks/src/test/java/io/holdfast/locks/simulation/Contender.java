@@ -7,7 +7,7 @@ import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
-import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
-import io.holdfast.testkit.internal.SeedRunner;
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.SeedRunner;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.simulation.FaultScenario.Fault;
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.HoldState;
-import io.holdfast.testkit.internal.SeedRunner;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.SeedRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

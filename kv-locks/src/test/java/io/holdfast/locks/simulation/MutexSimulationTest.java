@@ -3,10 +3,10 @@ package io.holdfast.locks.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.testkit.internal.SeedRunner;
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.SeedRunner;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.holdfast.locks.simulation;
 
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;

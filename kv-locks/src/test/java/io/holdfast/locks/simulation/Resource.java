@@ -1,8 +1,8 @@
 package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.FencingToken;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.testkit.simulation.SimulatedClient;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedWorld;
 import java.util.List;
 
 /** A planted defect, which proves that a checker can fail. */

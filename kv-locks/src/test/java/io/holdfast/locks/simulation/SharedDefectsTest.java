@@ -6,7 +6,7 @@ import io.holdfast.kv.Condition;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;

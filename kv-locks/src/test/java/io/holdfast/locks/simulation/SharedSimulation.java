@@ -1,9 +1,9 @@
 package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.watch.BucketView;
-import io.holdfast.testkit.internal.SeedRunner;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.kv.internal.engine.table.BucketView;
+import io.holdfast.simulation.SimulatedWorld;
+import io.holdfast.simulation.support.SeedRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

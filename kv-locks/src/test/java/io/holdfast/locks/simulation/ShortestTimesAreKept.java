@@ -2,7 +2,7 @@ package io.holdfast.locks.simulation;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.MutexHandle;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

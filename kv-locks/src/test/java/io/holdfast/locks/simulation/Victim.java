@@ -1,6 +1,6 @@
 package io.holdfast.locks.simulation;
 
-import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedClient;
 import java.time.Duration;
 
 /** A process into which faults can be injected while it works. */

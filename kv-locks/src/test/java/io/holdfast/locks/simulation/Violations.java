@@ -1,6 +1,6 @@
 package io.holdfast.locks.simulation;
 
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.holdfast.locks.simulation;
 
 import io.holdfast.locks.MutexHandle;
-import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.holdfast.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

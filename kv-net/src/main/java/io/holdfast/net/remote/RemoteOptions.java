@@ -1,13 +1,12 @@
 package io.holdfast.net.remote;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.net.protocol.Subjects;
-import io.holdfast.net.remote.internal.connection.ClientCredentials;
+import io.holdfast.net.internal.wire.Subjects;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
-import io.holdfast.net.remote.internal.connection.ServerUrl;
-import io.holdfast.net.remote.internal.request.RemoteListener;
+import io.holdfast.net.remote.internal.login.ClientCredentials;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import io.holdfast.net.tls.ClientTls;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;

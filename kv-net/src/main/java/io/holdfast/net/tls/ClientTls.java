@@ -1,10 +1,10 @@
 package io.holdfast.net.tls;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.CertificateExpiry;
-import io.holdfast.kv.internal.CertifiedKey;
-import io.holdfast.kv.tls.KeyFiles;
-import io.holdfast.kv.tls.PemFiles;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
+import io.holdfast.kv.internal.tls.CertifiedKey;
+import io.holdfast.kv.internal.tls.KeyFiles;
+import io.holdfast.kv.internal.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.resilience4j.core.IntervalFunction;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.MessageId;
 import io.holdfast.net.remote.RemoteOptions.BreakerOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import java.time.Duration;

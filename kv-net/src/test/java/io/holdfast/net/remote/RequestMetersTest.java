@@ -1,26 +1,21 @@
 package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
+
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.WatchOptions;
 import io.holdfast.net.remote.RemoteOptions.BreakerOptions;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Call.Effect;
 import io.holdfast.net.remote.internal.request.Call.Lane;
+import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
-import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import io.holdfast.net.remote.internal.request.RemoteListener;
 
 class RequestMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

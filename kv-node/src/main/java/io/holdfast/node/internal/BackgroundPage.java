@@ -1,10 +1,10 @@
 package io.holdfast.node.internal;
 
-import io.holdfast.kv.internal.DaemonThreads;
-import io.holdfast.net.http.Answer;
-import io.holdfast.net.http.HttpEndpoint;
-import io.holdfast.net.http.Page;
-import io.holdfast.net.http.internal.PageRequest;
+import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.net.server.internal.http.Answer;
+import io.holdfast.net.server.internal.http.HttpEndpoint;
+import io.holdfast.net.server.internal.http.Page;
+import io.holdfast.net.server.internal.http.PageRequest;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,11 +2,11 @@ package io.holdfast.node.internal;
 
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
-import io.holdfast.kv.cluster.NodeCredentials;
-import io.holdfast.kv.cluster.NodeFinding;
-import io.holdfast.kv.cluster.RestartReport;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.net.http.Page;
+import io.holdfast.kv.internal.cluster.NodeCredentials;
+import io.holdfast.kv.internal.cluster.NodeFinding;
+import io.holdfast.kv.internal.cluster.RestartReport;
+import io.holdfast.kv.internal.engine.store.LocalStore;
+import io.holdfast.net.server.internal.http.Page;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Map;

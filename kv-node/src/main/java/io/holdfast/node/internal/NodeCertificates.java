@@ -1,17 +1,17 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Repeating;
+import io.holdfast.kv.internal.time.Repeating;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
+import io.holdfast.kv.internal.tls.PemFiles;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.kv.tls.PemFiles;
-import io.holdfast.net.tls.ServerTls;
+import io.holdfast.net.server.internal.tls.ServerTls;
 import io.holdfast.net.tls.TlsOptions;
-import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.internal.link.LinkTls;
+import io.holdfast.raft.internal.options.ClusterOptions;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.holdfast.node.internal;
 
-import io.holdfast.kv.cluster.ClusterLink;
-import io.holdfast.kv.cluster.NodeFinding;
+import io.holdfast.kv.internal.cluster.ClusterLink;
+import io.holdfast.kv.internal.cluster.NodeFinding;
+import io.holdfast.kv.internal.engine.log.LogClock;
+import io.holdfast.kv.internal.engine.table.StoreView;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.log.LogClock;
-import io.holdfast.kv.time.Repeating;
+import io.holdfast.kv.internal.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.kv.watch.StoreView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,10 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.cluster.RestartReport.Trust;
-import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.cluster.RestartReport.Trust;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.internal.link.LinkTls;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

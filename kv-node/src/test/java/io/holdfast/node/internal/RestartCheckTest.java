@@ -3,10 +3,10 @@ package io.holdfast.node.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.holdfast.kv.cluster.RestartReport;
+import io.holdfast.kv.internal.cluster.RestartReport;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.testkit.TestAuthority;
+import io.holdfast.raft.internal.link.LinkTls;
+import io.holdfast.simulation.support.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

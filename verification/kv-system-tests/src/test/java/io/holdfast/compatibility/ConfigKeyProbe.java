@@ -2,7 +2,7 @@ package io.holdfast.compatibility;
 
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.testkit.TestAuthority;
+import io.holdfast.simulation.support.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.holdfast.bench.load.Workload;
 import io.holdfast.cli.Holdfast;
+import io.holdfast.cli.bench.load.Workload;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;

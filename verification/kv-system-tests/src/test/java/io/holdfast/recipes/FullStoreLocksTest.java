@@ -8,7 +8,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
-import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.LocalStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.bench.process.FreePorts;
+import io.holdfast.cli.support.FreePorts;
 import io.holdfast.support.ServerProcess;
 import java.io.File;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.holdfast.server;
 
-import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.config.Audience;
@@ -11,12 +10,12 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.net.extension.ExtensionService;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
-import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
+import io.holdfast.net.server.internal.NatsServer;
+import io.holdfast.net.server.internal.extension.ExtensionService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -12,7 +12,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.testkit.internal.OneErrorScheduler;
+import io.holdfast.simulation.support.OneErrorScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.Optional;

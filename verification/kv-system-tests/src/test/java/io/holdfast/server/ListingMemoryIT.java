@@ -12,7 +12,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
-import io.holdfast.testkit.NatsServerProcess;
+import io.holdfast.simulation.support.NatsServerProcess;
 import io.holdfast.testkit.internal.ChildJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.tls.ClientTls;
+import io.holdfast.simulation.support.TestAuthority;
 import io.holdfast.support.ServerProcess;
-import io.holdfast.testkit.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,9 @@
 package io.holdfast.junit.stop;
 
-import io.holdfast.kv.store.MemoryStore;
 import io.holdfast.junit.stop.StopScenario.Stage;
 import io.holdfast.junit.stop.StopScenario.Stop;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;

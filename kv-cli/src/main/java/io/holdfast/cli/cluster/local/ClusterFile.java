@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.support.Fields;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.internal.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.bench.process.FreePorts;
+import io.holdfast.cli.support.FreePorts;
 import io.holdfast.cli.support.PortOffsets;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.net.ListenAddress;
+import io.holdfast.net.server.internal.connection.ListenAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 

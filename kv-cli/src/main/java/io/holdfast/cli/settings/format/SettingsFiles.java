@@ -2,7 +2,7 @@ package io.holdfast.cli.settings.format;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.internal.TextDecoder;
-import io.holdfast.raft.storage.PlainReason;
+import io.holdfast.raft.internal.storage.PlainReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.net.tls.ClientTls;

@@ -1,6 +1,5 @@
 package io.holdfast.cli.cluster.init;
 
-import io.holdfast.net.remote.ClusterClient;
 import io.holdfast.cli.CommandOutput;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.KeyValueStore;
@@ -9,6 +8,7 @@ import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.net.remote.internal.ClusterClient;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;

@@ -2,7 +2,7 @@ package io.holdfast.cli.settings.format;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.testkit.internal.Seeds;
+import io.holdfast.simulation.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.holdfast.config.internal.view;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Mailbox;
 import java.util.function.Consumer;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;

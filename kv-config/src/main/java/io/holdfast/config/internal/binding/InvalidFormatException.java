@@ -1,7 +1,7 @@
 package io.holdfast.config.internal.binding;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 
 /** Thrown when text does not have the format that a codec expects. It carries no further detail. */
 public final class InvalidFormatException extends InvalidArgumentException {

@@ -3,7 +3,7 @@ package io.holdfast.config.internal.binding;
 import io.holdfast.config.Codec;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

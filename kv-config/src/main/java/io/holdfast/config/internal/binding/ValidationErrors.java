@@ -2,8 +2,8 @@ package io.holdfast.config.internal.binding;
 
 import io.holdfast.config.Codec;
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.internal.Excerpt;
 import io.holdfast.kv.internal.logging.Printable;
+import io.holdfast.kv.internal.text.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

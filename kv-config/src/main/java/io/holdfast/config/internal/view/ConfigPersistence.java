@@ -2,7 +2,7 @@ package io.holdfast.config.internal.view;
 
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.internal.snapshot.Snapshots;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.holdfast.config.internal.view;
 
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Mailbox;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.holdfast.config.internal.history.BucketHistory;
 import io.holdfast.config.internal.sync.BucketOpener;
 import io.holdfast.config.internal.sync.FailureMessages;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

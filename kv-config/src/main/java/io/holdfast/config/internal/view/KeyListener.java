@@ -2,9 +2,9 @@ package io.holdfast.config.internal.view;
 
 import io.holdfast.config.ConfigDiff;
 import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.kv.internal.thread.Mailbox;
+import io.holdfast.kv.internal.time.ListenerCall;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.ListenerCall;
-import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.holdfast.config.internal.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;

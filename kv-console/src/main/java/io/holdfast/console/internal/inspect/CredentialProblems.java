@@ -1,8 +1,8 @@
 package io.holdfast.console.internal.inspect;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
-import io.holdfast.kv.cluster.NodeCredentials;
-import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.internal.cluster.NodeCredentials;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.holdfast.console.internal.inspect;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.internal.LockLayout.Purpose;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LockStatus.Grip;
 import io.holdfast.locks.Locks;

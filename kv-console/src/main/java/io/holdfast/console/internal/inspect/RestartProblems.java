@@ -2,8 +2,8 @@ package io.holdfast.console.internal.inspect;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.cluster.ClusterStatus;
-import io.holdfast.kv.cluster.RestartReport;
-import io.holdfast.kv.cluster.RestartReport.Trust;
+import io.holdfast.kv.internal.cluster.RestartReport;
+import io.holdfast.kv.internal.cluster.RestartReport.Trust;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.holdfast.console.internal.inspect;
 
 import io.holdfast.kv.cluster.ClusterStatus;
-import io.holdfast.kv.cluster.NodeFinding;
+import io.holdfast.kv.internal.cluster.NodeFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.holdfast.kv.internal.backup;
 
-import io.holdfast.kv.log.AppliedState;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -19,13 +19,17 @@ public final class HandOff {
   private static final List<String> DISPATCHERS =
       List.of(
           "io.holdfast.kv.time.",
-          "io.holdfast.kv.log.Combiner",
-          "io.holdfast.kv.internal.DaemonThreads",
+          "io.holdfast.kv.internal.thread.Mailbox",
+          "io.holdfast.kv.internal.thread.Offer",
+          "io.holdfast.kv.internal.time.ListenerCall",
+          "io.holdfast.kv.internal.time.Repeating",
+          "io.holdfast.kv.internal.engine.log.Combiner",
+          "io.holdfast.kv.internal.thread.DaemonThreads",
           "io.holdfast.kv.internal.FairLimiter",
           "io.holdfast.kv.internal.InterruptibleTask",
           "io.holdfast.kv.internal.Supervisor",
-          "io.holdfast.kv.store.CallbackExecutor",
-          "io.holdfast.kv.store.WatchDispatcher",
+          "io.holdfast.kv.internal.engine.store.CallbackExecutor",
+          "io.holdfast.kv.internal.engine.store.WatchDispatcher",
           "io.netty.util.concurrent.",
           "com.alipay.sofa.jraft.");
 

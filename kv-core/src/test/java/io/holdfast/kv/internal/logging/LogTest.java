@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.holdfast.kv.internal.DaemonThreads;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.kv.internal.thread.Mailbox;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;

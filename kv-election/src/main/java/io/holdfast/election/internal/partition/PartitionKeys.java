@@ -1,7 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.internal.Excerpt;
+import io.holdfast.kv.internal.text.Excerpt;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.regex.Pattern;
 

@@ -12,7 +12,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.locks.internal.session.CallerContext;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

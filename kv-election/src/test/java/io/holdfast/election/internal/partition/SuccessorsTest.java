@@ -1,13 +1,12 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.kv.store.MemoryStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
-import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.List;
 import java.util.Set;

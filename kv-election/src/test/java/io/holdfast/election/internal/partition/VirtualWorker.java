@@ -6,7 +6,7 @@ import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.simulation.SimulatedClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

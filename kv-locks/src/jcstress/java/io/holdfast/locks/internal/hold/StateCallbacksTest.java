@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.locks.HoldState;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.Expect;

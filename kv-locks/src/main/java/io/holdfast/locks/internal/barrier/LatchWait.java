@@ -6,7 +6,7 @@ import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.metrics.LockListener;
 import io.holdfast.locks.internal.session.KeyWatcher;

@@ -2,7 +2,7 @@ package io.holdfast.locks.internal.barrier;
 
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.CyclicBarrier;
 import io.holdfast.locks.internal.flow.RequestWindows;
 import io.holdfast.locks.internal.session.Session;

@@ -4,7 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.internal.hold.DrainLimit;
 import io.holdfast.locks.internal.hold.HeldLock;

@@ -1,6 +1,6 @@
 package io.holdfast.locks.internal.flow;
 
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

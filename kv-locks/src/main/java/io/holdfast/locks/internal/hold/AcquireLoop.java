@@ -3,7 +3,7 @@ package io.holdfast.locks.internal.hold;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.session.Session;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.protocol.HoldKeys;

@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.ExpiringHolds;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.internal.session.Session;

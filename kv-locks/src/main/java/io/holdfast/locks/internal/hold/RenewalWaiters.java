@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Transaction;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.session.Session;

@@ -8,7 +8,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.GroupKeys;

@@ -6,7 +6,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Lease;
 import io.holdfast.locks.Leases;

@@ -7,7 +7,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.hold.AcquireAttempt;

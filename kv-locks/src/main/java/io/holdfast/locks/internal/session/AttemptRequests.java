@@ -3,7 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.internal.LeaseKeeper;
 import io.holdfast.kv.internal.logging.Log;
 import java.time.Duration;
 import java.util.ArrayList;

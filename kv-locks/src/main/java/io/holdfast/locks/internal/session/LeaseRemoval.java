@@ -4,7 +4,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.protocol.LeasedKey;
 import java.util.concurrent.CompletableFuture;

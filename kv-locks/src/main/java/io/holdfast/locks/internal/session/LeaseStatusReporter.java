@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.session;
 
-import io.holdfast.kv.time.ListenerCall;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
+import io.holdfast.kv.internal.time.ListenerCall;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LeaseStatus;

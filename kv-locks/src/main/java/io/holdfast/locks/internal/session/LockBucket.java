@@ -11,7 +11,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.internal.ServerMessages;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

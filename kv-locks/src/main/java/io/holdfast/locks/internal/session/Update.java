@@ -7,7 +7,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.locks.internal.flow.ConflictBackoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -10,7 +10,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.testkit.internal.ForwardingStore;
+import io.holdfast.simulation.support.ForwardingStore;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.holdfast.locks.internal.session;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.SteppingClock;
 import io.holdfast.locks.internal.session.LeaseValidity.Timestamp;
-import io.holdfast.testkit.internal.TestDepth;
+import io.holdfast.simulation.support.TestDepth;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;

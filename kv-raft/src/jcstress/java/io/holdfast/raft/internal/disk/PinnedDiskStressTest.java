@@ -3,7 +3,7 @@ package io.holdfast.raft.internal.disk;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.internal.storage.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;

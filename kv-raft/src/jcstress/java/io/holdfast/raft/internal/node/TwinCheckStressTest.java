@@ -4,9 +4,9 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.holdfast.kv.time.Clock;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.engine.Member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,8 +1,8 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.raft.engine.ConsensusGroup;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.engine.PeerAnswer;
+import io.holdfast.raft.internal.engine.ConsensusGroup;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.engine.PeerAnswer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.engine.Member;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.holdfast.raft.internal.apply;
 
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.engine.PeerAnswer;
 import io.holdfast.raft.internal.apply.StateCheckpoints.Checkpoint;
 import io.holdfast.raft.internal.apply.StateComparison.PeerSender;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.engine.PeerAnswer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.internal.engine.command.LeaseTime;
+import io.holdfast.kv.internal.engine.log.AppliedState;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.log.AppliedState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,12 +2,12 @@ package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.raft.ScrubOptions;
-import io.holdfast.raft.ScrubReport;
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.storage.ScrubPass;
+import io.holdfast.raft.internal.listener.ScrubReport;
+import io.holdfast.raft.internal.listener.StorageListener;
+import io.holdfast.raft.internal.options.ScrubOptions;
+import io.holdfast.raft.internal.storage.check.ScrubPass;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,9 +1,9 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.ForwardingDisk;
-import io.holdfast.raft.storage.internal.Shortage;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
+import io.holdfast.raft.internal.storage.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;

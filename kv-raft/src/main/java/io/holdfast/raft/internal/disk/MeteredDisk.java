@@ -1,8 +1,8 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.ForwardingDisk;
+import io.holdfast.raft.internal.listener.StorageListener;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

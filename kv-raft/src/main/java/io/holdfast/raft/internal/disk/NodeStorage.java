@@ -1,14 +1,14 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.engine.GroupStorage;
-import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.Fsync;
-import io.holdfast.raft.storage.LogOptions;
-import io.holdfast.raft.storage.ScrubPass;
-import io.holdfast.raft.storage.SegmentedLog;
-import io.holdfast.raft.storage.SnapshotFolder;
-import io.holdfast.raft.storage.VoteFile;
+import io.holdfast.raft.internal.engine.GroupStorage;
+import io.holdfast.raft.internal.storage.DataDirectory;
+import io.holdfast.raft.internal.storage.Fsync;
+import io.holdfast.raft.internal.storage.SnapshotFolder;
+import io.holdfast.raft.internal.storage.VoteFile;
+import io.holdfast.raft.internal.storage.check.ScrubPass;
+import io.holdfast.raft.internal.storage.log.LogOptions;
+import io.holdfast.raft.internal.storage.log.SegmentedLog;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 

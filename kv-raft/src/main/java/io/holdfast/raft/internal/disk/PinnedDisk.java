@@ -1,10 +1,10 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.internal.PinnedPath;
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.Disk.DiskFile;
-import io.holdfast.raft.storage.ForwardingDisk;
-import io.holdfast.raft.storage.StorageFaultException;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.Disk.DiskFile;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
+import io.holdfast.raft.internal.storage.StorageFaultException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.time.Clock;
-import io.holdfast.raft.cluster.DiskSpeed;
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.ForwardingDisk;
-import io.holdfast.raft.storage.internal.segment.SegmentHeader;
+import io.holdfast.raft.internal.cluster.DiskSpeed;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
+import io.holdfast.raft.internal.storage.log.SegmentHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

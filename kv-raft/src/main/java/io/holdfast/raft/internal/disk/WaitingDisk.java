@@ -1,10 +1,10 @@
 package io.holdfast.raft.internal.disk;
 
 import io.holdfast.kv.internal.ServerMessages;
-import io.holdfast.raft.engine.Replica;
-import io.holdfast.raft.engine.internal.SpaceWait;
-import io.holdfast.raft.storage.DiskFullException;
-import io.holdfast.raft.storage.ForwardingDisk;
+import io.holdfast.raft.internal.engine.Replica;
+import io.holdfast.raft.internal.engine.SpaceWait;
+import io.holdfast.raft.internal.storage.DiskFullException;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

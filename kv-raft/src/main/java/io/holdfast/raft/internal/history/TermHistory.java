@@ -1,7 +1,7 @@
 package io.holdfast.raft.internal.history;
 
-import io.holdfast.kv.command.BinaryReader;
-import io.holdfast.kv.command.BinaryWriter;
+import io.holdfast.kv.internal.BinaryReader;
+import io.holdfast.kv.internal.BinaryWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

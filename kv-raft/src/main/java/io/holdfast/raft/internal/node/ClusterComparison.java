@@ -1,13 +1,13 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.time.Clock;
-import io.holdfast.raft.cluster.AddressBook;
-import io.holdfast.raft.cluster.Birth;
-import io.holdfast.raft.cluster.ClusterLog;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.internal.cluster.AddressBook;
+import io.holdfast.raft.internal.cluster.Birth;
+import io.holdfast.raft.internal.cluster.ClusterLog;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.storage.DataDirectory;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,16 +1,16 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.kv.command.Command;
-import io.holdfast.kv.command.Outcome;
-import io.holdfast.kv.log.CommandLog;
-import io.holdfast.raft.cluster.ClusterLog;
-import io.holdfast.raft.cluster.DiskSpeed;
-import io.holdfast.raft.engine.ConsensusGroup;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.engine.PeerAnswer;
-import io.holdfast.raft.engine.Voters;
+import io.holdfast.kv.internal.engine.command.Command;
+import io.holdfast.kv.internal.engine.command.Outcome;
+import io.holdfast.kv.internal.engine.log.CommandLog;
 import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.cluster.ClusterLog;
+import io.holdfast.raft.internal.cluster.DiskSpeed;
 import io.holdfast.raft.internal.disk.SyncMonitor;
+import io.holdfast.raft.internal.engine.ConsensusGroup;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.engine.PeerAnswer;
+import io.holdfast.raft.internal.engine.Voters;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

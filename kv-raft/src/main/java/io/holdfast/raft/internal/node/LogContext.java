@@ -2,15 +2,16 @@ package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.engine.ConsensusGroup;
-import io.holdfast.raft.engine.GroupSettings;
-import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.disk.WaitingDisk;
-import io.holdfast.raft.link.PeerLink;
+import io.holdfast.raft.internal.engine.ConsensusGroup;
+import io.holdfast.raft.internal.engine.GroupSettings;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.link.PeerLink;
+import io.holdfast.raft.internal.listener.StorageListener;
+import io.holdfast.raft.internal.options.LogSettings;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

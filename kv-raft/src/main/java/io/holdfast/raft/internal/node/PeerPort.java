@@ -1,7 +1,7 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.link.NettyLink;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.link.NettyLink;
 
 /**
  * Where a cluster node listens for its peers.

@@ -1,9 +1,9 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.cluster.PeerQuestion;
 import io.holdfast.raft.internal.apply.StateComparison;
 import io.holdfast.raft.internal.apply.StateHashRequest;
-import io.holdfast.raft.write.WritePath;
+import io.holdfast.raft.internal.cluster.PeerQuestion;
+import io.holdfast.raft.internal.write.WritePath;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerRequestDispatcher(
     WritePath writes, StateComparison comparison, @Nullable MembershipService cluster) {
-  /** See {@link io.holdfast.raft.engine.Replica#asked}. */
+  /** See {@link io.holdfast.raft.internal.engine.Replica#asked}. */
   public void asked(byte[] request, Consumer<byte[]> answer) {
     if (cluster != null && PeerQuestion.is(request)) {
       cluster.answer(request, answer);

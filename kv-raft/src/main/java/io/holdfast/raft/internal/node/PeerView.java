@@ -1,10 +1,10 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.log.MemberList;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.link.internal.Introduction;
+import io.holdfast.kv.internal.engine.log.MemberList;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.link.Introduction;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;

@@ -1,10 +1,10 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
-import io.holdfast.raft.engine.Member;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.raft.internal.apply.AppliedReplica;
 import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.engine.Member;
 import io.holdfast.raft.internal.read.LeaderContact;
 import java.time.Duration;
 

@@ -1,12 +1,12 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.FencingToken;
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.options.ClusterOptions;
+import io.holdfast.raft.internal.storage.DataDirectory;
+import io.holdfast.raft.internal.storage.DirectoryRefusedException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.UUID;

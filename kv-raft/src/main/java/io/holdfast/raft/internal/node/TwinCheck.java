@@ -2,8 +2,8 @@ package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.internal.logging.LogLimit;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

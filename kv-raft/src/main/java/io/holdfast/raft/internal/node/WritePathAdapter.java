@@ -1,12 +1,12 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.kv.command.Command;
-import io.holdfast.kv.command.WallTime;
-import io.holdfast.raft.engine.ConsensusGroup;
-import io.holdfast.raft.engine.Member;
+import io.holdfast.kv.internal.engine.command.Command;
+import io.holdfast.kv.internal.engine.command.WallTime;
 import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.engine.ConsensusGroup;
+import io.holdfast.raft.internal.engine.Member;
 import io.holdfast.raft.internal.read.ReadBarrier;
-import io.holdfast.raft.write.WritePath;
+import io.holdfast.raft.internal.write.WritePath;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

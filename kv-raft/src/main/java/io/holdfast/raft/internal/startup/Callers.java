@@ -1,15 +1,15 @@
 package io.holdfast.raft.internal.startup;
 
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.AddressBook;
-import io.holdfast.raft.cluster.Roster;
-import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.cluster.AddressBook;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.link.Belonging;
+import io.holdfast.raft.internal.link.LinkTls;
+import io.holdfast.raft.internal.link.NettyLink;
 import io.holdfast.raft.internal.node.ClusterComparison;
 import io.holdfast.raft.internal.node.PeerView;
-import io.holdfast.raft.link.Belonging;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.raft.link.NettyLink;
+import io.holdfast.raft.internal.options.ClusterOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

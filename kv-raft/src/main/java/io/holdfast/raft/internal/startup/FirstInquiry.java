@@ -1,8 +1,8 @@
 package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.raft.link.NettyLink;
-import io.holdfast.raft.link.internal.Introduction;
+import io.holdfast.raft.internal.link.Introduction;
+import io.holdfast.raft.internal.link.NettyLink;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.raft.cluster.JoinRequiredException;
+import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.raft.internal.cluster.JoinRequiredException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

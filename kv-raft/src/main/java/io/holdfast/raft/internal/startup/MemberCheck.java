@@ -2,15 +2,15 @@ package io.holdfast.raft.internal.startup;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.AddressBook;
-import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.internal.cluster.AddressBook;
+import io.holdfast.raft.internal.cluster.Birth;
+import io.holdfast.raft.internal.link.Belonging;
+import io.holdfast.raft.internal.link.Introduction;
+import io.holdfast.raft.internal.link.LinkTls;
 import io.holdfast.raft.internal.node.ClusterComparison;
 import io.holdfast.raft.internal.node.NodeIdentity;
-import io.holdfast.raft.link.Belonging;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.raft.link.internal.Introduction;
-import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.internal.options.ClusterOptions;
+import io.holdfast.raft.internal.storage.DataDirectory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.holdfast.raft.internal.startup;
 
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
+import io.holdfast.raft.internal.link.Introduction;
+import io.holdfast.raft.internal.link.LinkTls;
 import io.holdfast.raft.internal.node.TwinCheck;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.raft.link.internal.Introduction;
-import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.internal.options.ClusterOptions;
+import io.holdfast.raft.internal.storage.DataDirectory;
+import io.holdfast.raft.internal.storage.DirectoryRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a copy of a running node from passing for a node that has moved (guarantee G13). */

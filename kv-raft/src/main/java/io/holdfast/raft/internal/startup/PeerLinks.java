@@ -1,14 +1,14 @@
 package io.holdfast.raft.internal.startup;
 
-import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.cluster.AddressBook;
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.link.Belonging;
-import io.holdfast.raft.link.LinkOptions;
-import io.holdfast.raft.link.LinkSecurity;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.raft.link.NettyLink;
+import io.holdfast.raft.internal.cluster.AddressBook;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.link.Belonging;
+import io.holdfast.raft.internal.link.LinkOptions;
+import io.holdfast.raft.internal.link.LinkSecurity;
+import io.holdfast.raft.internal.link.LinkTls;
+import io.holdfast.raft.internal.link.NettyLink;
+import io.holdfast.raft.internal.options.ClusterOptions;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.holdfast.raft.internal.startup;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.internal.options.ClusterOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

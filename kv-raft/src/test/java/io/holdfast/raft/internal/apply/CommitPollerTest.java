@@ -2,8 +2,8 @@ package io.holdfast.raft.internal.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.raft.engine.Member;
-import io.holdfast.raft.engine.PeerAnswer;
+import io.holdfast.raft.internal.engine.Member;
+import io.holdfast.raft.internal.engine.PeerAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.holdfast.raft.internal.apply;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.command.LeaseTime;
-import io.holdfast.kv.state.StateMachine;
+import io.holdfast.kv.internal.engine.command.LeaseTime;
+import io.holdfast.kv.internal.engine.state.StateMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.holdfast.raft.internal.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.raft.storage.Disk;
-import io.holdfast.raft.storage.ForwardingDisk;
+import io.holdfast.raft.internal.storage.Disk;
+import io.holdfast.raft.internal.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

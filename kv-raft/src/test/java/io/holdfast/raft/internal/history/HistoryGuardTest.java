@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.storage.HistoryFile;
-import io.holdfast.raft.storage.StorageScope;
+import io.holdfast.raft.internal.storage.HistoryFile;
+import io.holdfast.raft.internal.storage.StorageScope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

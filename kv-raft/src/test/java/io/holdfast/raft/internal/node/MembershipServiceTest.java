@@ -2,13 +2,13 @@ package io.holdfast.raft.internal.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.kv.log.MemberList;
-import io.holdfast.raft.ClusterOptions;
-import io.holdfast.raft.cluster.ClusterNode;
-import io.holdfast.raft.cluster.Roster;
+import io.holdfast.kv.internal.engine.log.MemberList;
+import io.holdfast.raft.internal.cluster.ClusterNode;
+import io.holdfast.raft.internal.cluster.Roster;
 import io.holdfast.raft.internal.disk.NodeStorage;
-import io.holdfast.raft.storage.DataDirectory;
-import io.holdfast.raft.storage.PeersFile;
+import io.holdfast.raft.internal.options.ClusterOptions;
+import io.holdfast.raft.internal.storage.DataDirectory;
+import io.holdfast.raft.internal.storage.PeersFile;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

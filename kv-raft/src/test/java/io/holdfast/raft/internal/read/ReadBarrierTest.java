@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.raft.engine.ReadConfirmation;
+import io.holdfast.raft.internal.engine.ReadConfirmation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
+import io.holdfast.raft.internal.options.ClusterOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;

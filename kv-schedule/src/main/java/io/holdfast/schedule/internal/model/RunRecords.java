@@ -3,7 +3,7 @@ package io.holdfast.schedule.internal.model;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;

@@ -1,7 +1,7 @@
 package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

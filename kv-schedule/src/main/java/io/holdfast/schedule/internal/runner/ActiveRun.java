@@ -2,8 +2,8 @@ package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.text.DurationText;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;

@@ -6,7 +6,7 @@ import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.internal.Supervisor;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.locks.LocksOptions;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

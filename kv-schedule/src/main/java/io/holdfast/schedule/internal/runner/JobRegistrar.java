@@ -5,7 +5,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.internal.Retry;
 import io.holdfast.kv.internal.Supervisor;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;

@@ -2,7 +2,7 @@ package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.election.internal.partition.Outcomes;
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobSpec;

@@ -2,7 +2,7 @@ package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;

@@ -3,7 +3,7 @@ package io.holdfast.schedule.internal.runner;
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.kv.internal.logging.Printable;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.Work;

@@ -10,7 +10,7 @@ import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
-import io.holdfast.testkit.LogText;
+import io.holdfast.simulation.support.LogText;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.util.SplittableRandom;

@@ -1,10 +1,9 @@
 package io.holdfast.interop;
 
-import io.holdfast.kv.store.MemoryStore;
-import io.holdfast.kv.store.InMemoryStore;
-import io.holdfast.kv.store.LocalStore;
-import io.holdfast.net.server.NatsServer;
+import io.holdfast.kv.internal.engine.store.LocalStore;
+import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.net.server.ServerOptions;
+import io.holdfast.net.server.internal.NatsServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

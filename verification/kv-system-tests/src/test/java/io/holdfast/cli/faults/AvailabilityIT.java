@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import io.holdfast.testkit.Eventually;
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import java.nio.file.Path;

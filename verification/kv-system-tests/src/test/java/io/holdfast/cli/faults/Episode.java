@@ -1,12 +1,12 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Kept;
-import io.holdfast.testkit.history.Linearizable;
-import io.holdfast.testkit.history.Op;
-import io.holdfast.testkit.history.Op.Kind;
-import io.holdfast.testkit.history.Op.Outcome;
-import io.holdfast.testkit.history.Revisions;
-import io.holdfast.testkit.history.Watched;
+import io.holdfast.simulation.history.Kept;
+import io.holdfast.simulation.history.Linearizable;
+import io.holdfast.simulation.history.Op;
+import io.holdfast.simulation.history.Op.Kind;
+import io.holdfast.simulation.history.Op.Outcome;
+import io.holdfast.simulation.history.Revisions;
+import io.holdfast.simulation.history.Watched;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.KeyValueConfiguration;

@@ -97,7 +97,7 @@ public final class EventLoopAgent {
     RecordedThread thread = event.getThread();
     String name = thread == null ? "" : String.valueOf(thread.getJavaName());
     if (!LOOP.matcher(name).matches()
-        && !isIn(event, "io.holdfast.raft.cluster.SlowDiskStepDown")) {
+        && !isIn(event, "io.holdfast.raft.internal.cluster.SlowDiskStepDown")) {
       return;
     }
     List<String> callers =

@@ -2,8 +2,8 @@ package io.holdfast.cli.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.simulation.support.FaultProxy;
 import io.holdfast.testkit.Eventually;
-import io.holdfast.testkit.internal.FaultProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.holdfast.cli.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.internal.FaultProxy;
+import io.holdfast.simulation.support.FaultProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

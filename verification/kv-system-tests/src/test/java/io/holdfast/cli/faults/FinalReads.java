@@ -1,8 +1,8 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Op;
-import io.holdfast.testkit.history.Op.Kind;
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op;
+import io.holdfast.simulation.history.Op.Kind;
+import io.holdfast.simulation.history.Op.Outcome;
 import io.nats.client.Connection;
 import io.nats.client.KeyValue;
 import io.nats.client.api.KeyValueEntry;

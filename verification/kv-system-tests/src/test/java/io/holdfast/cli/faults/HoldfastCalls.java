@@ -7,7 +7,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

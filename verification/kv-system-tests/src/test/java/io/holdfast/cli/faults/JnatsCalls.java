@@ -1,6 +1,6 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op.Outcome;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.KeyValue;

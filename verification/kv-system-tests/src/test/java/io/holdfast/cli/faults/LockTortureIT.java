@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
+import io.holdfast.simulation.support.Seeds;
 import io.holdfast.testkit.Eventually;
-import io.holdfast.testkit.internal.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

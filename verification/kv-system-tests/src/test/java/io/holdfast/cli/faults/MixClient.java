@@ -2,9 +2,9 @@ package io.holdfast.cli.faults;
 
 import io.holdfast.cli.faults.MixStore.Found;
 import io.holdfast.cli.faults.MixStore.ToldException;
-import io.holdfast.testkit.history.Op;
-import io.holdfast.testkit.history.Op.Kind;
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op;
+import io.holdfast.simulation.history.Op.Kind;
+import io.holdfast.simulation.history.Op.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.holdfast.cli.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.testkit.history.Op;
-import io.holdfast.testkit.history.Op.Kind;
+import io.holdfast.simulation.history.Op;
+import io.holdfast.simulation.history.Op.Kind;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Op.Outcome;
+import io.holdfast.simulation.history.Op.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of one client library on one bucket. Used by one thread. */

@@ -1,6 +1,6 @@
 package io.holdfast.cli.faults;
 
-import io.holdfast.testkit.history.Watched.Event;
+import io.holdfast.simulation.history.Watched.Event;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.KeyValue;

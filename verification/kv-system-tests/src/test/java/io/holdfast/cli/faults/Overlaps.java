@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 record Overlaps(long batches) {
   /** Makes a node log the counts. */
   static final String JVM_OPTION =
-      "-Dorg.slf4j.simpleLogger.log.io.holdfast.raft.engine.internal.Overlap=debug";
+      "-Dorg.slf4j.simpleLogger.log.io.holdfast.raft.internal.engine.Overlap=debug";
 
   static Overlaps loggedIn(Path directory) throws IOException {
     var logs = new StringBuilder();

@@ -1,7 +1,7 @@
 package io.holdfast.cli.faults;
 
 import io.holdfast.cli.faults.Fault.Injected;
-import io.holdfast.testkit.internal.FaultProxy;
+import io.holdfast.simulation.support.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.simulation.support.Seeds;
+import io.holdfast.simulation.support.TestDepth;
 import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
-import io.holdfast.testkit.internal.Seeds;
-import io.holdfast.testkit.internal.TestDepth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import java.util.List;
 import java.util.Map;

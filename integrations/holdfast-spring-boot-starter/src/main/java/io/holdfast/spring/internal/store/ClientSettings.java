@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.store;
 
-import io.holdfast.net.remote.ConnectedStore;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnauthorisedException;
@@ -8,6 +7,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.net.remote.internal.ConnectedStore;
 import io.holdfast.net.tls.ClientTls;
 import java.io.File;
 import java.nio.file.Path;

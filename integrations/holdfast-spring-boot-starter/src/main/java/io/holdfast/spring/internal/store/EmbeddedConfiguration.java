@@ -3,7 +3,7 @@ package io.holdfast.spring.internal.store;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.cluster.PeerAddress;
+import io.holdfast.raft.internal.cluster.PeerAddress;
 import io.holdfast.spring.NodeCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;

@@ -4,7 +4,7 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.MessageId;
 import io.holdfast.kv.time.Clock;
 import java.time.Instant;
 import org.openjdk.jcstress.annotations.Actor;

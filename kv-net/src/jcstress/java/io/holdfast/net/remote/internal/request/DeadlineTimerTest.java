@@ -3,8 +3,8 @@ package io.holdfast.net.remote.internal.request;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.testkit.CallingThreads;
-import io.holdfast.testkit.internal.ForwardingScheduler;
+import io.holdfast.simulation.support.CallingThreads;
+import io.holdfast.simulation.support.ForwardingScheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -3,7 +3,7 @@ package io.holdfast.net.remote.internal.request;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.openjdk.jcstress.annotations.Actor;

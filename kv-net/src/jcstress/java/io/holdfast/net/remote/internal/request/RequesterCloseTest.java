@@ -8,7 +8,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.remote.FakeTransport;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.Transport;
-import io.holdfast.testkit.CallingThreads;
+import io.holdfast.simulation.support.CallingThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.openjdk.jcstress.annotations.Actor;

@@ -1,14 +1,13 @@
 package io.holdfast.net.remote.internal.bucket;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.LeaseKeeper;
-import io.holdfast.kv.LeaseKeeper.Renewal;
 import io.holdfast.kv.LimitExceededException;
-import io.holdfast.kv.command.Outcome;
-import io.holdfast.net.extension.ExtensionSubject;
-import io.holdfast.net.extension.ExtensionSubject.Verb;
-import io.holdfast.net.extension.KeepAliveJson;
-import io.holdfast.net.json.JsonFields;
+import io.holdfast.kv.internal.LeaseKeeper;
+import io.holdfast.kv.internal.LeaseKeeper.Renewal;
+import io.holdfast.net.internal.json.JsonFields;
+import io.holdfast.net.internal.wire.ExtensionSubject;
+import io.holdfast.net.internal.wire.ExtensionSubject.Verb;
+import io.holdfast.net.internal.wire.KeepAliveJson;
 import io.holdfast.net.remote.internal.connection.SeenRevisions;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;

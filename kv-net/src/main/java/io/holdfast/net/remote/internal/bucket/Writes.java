@@ -1,9 +1,9 @@
 package io.holdfast.net.remote.internal.bucket;
 
 import io.holdfast.kv.Condition;
-import io.holdfast.kv.LeaseKeeper;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.LeaseKeeper;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

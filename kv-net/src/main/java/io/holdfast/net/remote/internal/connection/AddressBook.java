@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

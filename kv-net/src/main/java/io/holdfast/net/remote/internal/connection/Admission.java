@@ -6,6 +6,7 @@ import io.holdfast.kv.internal.logging.Log;
 import io.holdfast.net.remote.internal.connection.AttemptFailedException.Kind;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.holdfast.net.json.JsonBody;
-import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.internal.json.JsonBody;
+import io.holdfast.net.internal.json.JsonFields;
 import io.nats.client.NUID;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.NatsServerPool;

@@ -1,8 +1,9 @@
 package io.holdfast.net.remote.internal.connection;
 
-import io.holdfast.kv.internal.CertificateExpiry;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
+import io.holdfast.kv.internal.tls.CertificateExpiry;
 import io.holdfast.net.remote.internal.connection.AttemptFailedException.Kind;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;

@@ -2,6 +2,8 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.github.resilience4j.core.IntervalFunction;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.login.ClientCredentials;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

@@ -1,10 +1,10 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.extension.ExtensionSubject;
-import io.holdfast.net.extension.SeenRevision;
-import io.holdfast.net.extension.Version;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
+import io.holdfast.net.internal.wire.ExtensionSubject;
+import io.holdfast.net.internal.wire.SeenRevision;
+import io.holdfast.net.internal.wire.Version;
 import java.util.List;
 
 /** The extension's {@code INFO} request. */

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.connection;
 
-import io.holdfast.kv.internal.DaemonThreads;
-import io.holdfast.kv.time.Offer;
+import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.kv.internal.thread.Offer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;

@@ -3,6 +3,7 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

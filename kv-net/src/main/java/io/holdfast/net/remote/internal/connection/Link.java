@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.logging.Log;
-import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.internal.time.Backoff;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

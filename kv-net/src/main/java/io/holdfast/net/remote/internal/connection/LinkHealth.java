@@ -1,6 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.net.remote.internal.connection.LinkState.Role;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.net.extension.SeenRevision;
+import io.holdfast.net.internal.wire.SeenRevision;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.json.JsonFields;
-import io.holdfast.net.json.MalformedJsonException;
+import io.holdfast.net.internal.json.JsonFields;
+import io.holdfast.net.internal.json.MalformedJsonException;
 
 /**
  * What a server's greeting says about its cluster. It exposes an address that has been reused, but

@@ -1,6 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
-import io.holdfast.net.extension.InfoReply;
+import io.holdfast.net.internal.wire.InfoReply;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -3,6 +3,7 @@ package io.holdfast.net.remote.internal.connection;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.net.extension.WireError;
-import io.holdfast.net.json.MalformedJsonException;
+import io.holdfast.net.internal.json.MalformedJsonException;
+import io.holdfast.net.internal.wire.WireError;
 import io.holdfast.net.remote.internal.connection.Transport;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.holdfast.net.remote.internal.request;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.net.json.MalformedJsonException;
+import io.holdfast.net.internal.json.MalformedJsonException;
 import java.util.concurrent.CompletionException;
 
 /** Unwraps and translates the failures of futures. */

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
+import io.holdfast.kv.internal.thread.Mailbox;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Queue;

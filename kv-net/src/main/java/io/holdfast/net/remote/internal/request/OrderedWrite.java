@@ -1,6 +1,6 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.net.extension.WireError;
+import io.holdfast.net.internal.wire.WireError;
 import org.jspecify.annotations.Nullable;
 
 /**

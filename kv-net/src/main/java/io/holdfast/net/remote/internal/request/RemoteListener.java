@@ -1,6 +1,5 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.net.remote.RemoteMeters;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.function.IntSupplier;

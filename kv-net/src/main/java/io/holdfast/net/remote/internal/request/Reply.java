@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.net.extension.WireError;
-import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.internal.json.JsonFields;
+import io.holdfast.net.internal.wire.WireError;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

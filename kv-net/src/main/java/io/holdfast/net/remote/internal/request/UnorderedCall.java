@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.kv.time.Mailbox;
-import io.holdfast.net.extension.ExtensionSubject;
+import io.holdfast.kv.internal.thread.Mailbox;
+import io.holdfast.net.internal.wire.ExtensionSubject;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

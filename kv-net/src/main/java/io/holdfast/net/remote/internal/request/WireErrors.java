@@ -13,7 +13,7 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.internal.ServerMessages;
-import io.holdfast.net.extension.WireError;
+import io.holdfast.net.internal.wire.WireError;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
-import io.holdfast.kv.time.Mailbox;
-import io.holdfast.net.extension.WireError;
+import io.holdfast.kv.internal.thread.Mailbox;
+import io.holdfast.net.internal.wire.WireError;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

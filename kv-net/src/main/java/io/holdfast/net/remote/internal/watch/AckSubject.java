@@ -1,6 +1,6 @@
 package io.holdfast.net.remote.internal.watch;
 
-import io.holdfast.net.json.MalformedJsonException;
+import io.holdfast.net.internal.json.MalformedJsonException;
 
 /**
  * The delivery metadata in a JetStream reply subject: {@code

@@ -2,7 +2,7 @@ package io.holdfast.net.remote.internal.watch;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.ListingDigest;
-import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.internal.json.JsonFields;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import java.util.Collections;

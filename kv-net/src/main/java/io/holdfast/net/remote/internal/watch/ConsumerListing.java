@@ -12,7 +12,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.internal.Compaction;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.watch;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.internal.json.JsonBody;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;

@@ -2,7 +2,7 @@ package io.holdfast.net.remote.internal.watch;
 
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions.Start;
-import io.holdfast.net.protocol.Subjects;
+import io.holdfast.net.internal.wire.Subjects;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Call.Effect;

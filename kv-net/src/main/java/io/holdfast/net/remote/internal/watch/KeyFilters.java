@@ -1,7 +1,7 @@
 package io.holdfast.net.remote.internal.watch;
 
 import io.holdfast.kv.Names;
-import io.holdfast.net.protocol.Subjects;
+import io.holdfast.net.internal.wire.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.Ttl;
-import io.holdfast.net.protocol.internal.GoDuration;
+import io.holdfast.net.internal.wire.GoDuration;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.MessageId;
 import io.holdfast.net.remote.FakeTransport;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.net.UnknownHostException;
 import java.time.Duration;

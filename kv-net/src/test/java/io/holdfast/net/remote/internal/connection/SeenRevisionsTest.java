@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.net.extension.SeenRevision;
+import io.holdfast.net.internal.wire.SeenRevision;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

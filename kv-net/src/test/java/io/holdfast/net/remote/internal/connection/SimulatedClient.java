@@ -4,6 +4,7 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.FakeTransport;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.SimulatedServers.Connection;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.remote.internal.request.Requester;
 import java.util.Optional;

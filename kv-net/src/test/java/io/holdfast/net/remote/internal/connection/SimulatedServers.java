@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.login.ServerUrl;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;

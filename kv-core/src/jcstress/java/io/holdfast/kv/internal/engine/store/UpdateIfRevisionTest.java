@@ -1,0 +1,45 @@
+package io.holdfast.kv.internal.engine.store;
+
+import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
+import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.time.InlineScheduler;
+import org.openjdk.jcstress.annotations.Actor;
+import org.openjdk.jcstress.annotations.Arbiter;
+import org.openjdk.jcstress.annotations.JCStressTest;
+import org.openjdk.jcstress.annotations.Outcome;
+import org.openjdk.jcstress.annotations.State;
+import org.openjdk.jcstress.infra.results.LLL_Result;
+
+/** Claim: exactly one of two updates that expect the same revision succeeds. */
+@JCStressTest
+@Outcome(id = "2, refused, a", expect = ACCEPTABLE, desc = "the first won")
+@Outcome(id = "refused, 2, b", expect = ACCEPTABLE, desc = "the second won")
+@Outcome(expect = FORBIDDEN, desc = "both or neither succeeded, or the loser's write is stored")
+@State
+public class UpdateIfRevisionTest {
+  private final Bucket bucket = Races.newBucket(new InlineScheduler());
+  private final long revision = Races.join(bucket.putAsync("k", Bytes.utf8("old")));
+
+  @Actor
+  public void first(LLL_Result result) {
+    result.r1 =
+        Races.outcome(
+            bucket.updateAsync("k", Bytes.utf8("a"), revision), WrongRevisionException.class);
+  }
+
+  @Actor
+  public void second(LLL_Result result) {
+    result.r2 =
+        Races.outcome(
+            bucket.updateAsync("k", Bytes.utf8("b"), revision), WrongRevisionException.class);
+  }
+
+  @Arbiter
+  public void stored(LLL_Result result) {
+    result.r3 = Races.value(bucket, "k");
+  }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.kv.internal.engine.table.jcstress;
+
+import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
+import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
+
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.internal.engine.table.Cursor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.openjdk.jcstress.annotations.Actor;
+import org.openjdk.jcstress.annotations.Arbiter;
+import org.openjdk.jcstress.annotations.JCStressTest;
+import org.openjdk.jcstress.annotations.Outcome;
+import org.openjdk.jcstress.annotations.State;
+import org.openjdk.jcstress.infra.results.II_Result;
+
+/** Tests that a cursor reads new writes after a capture has replaced its leaf. */
+@JCStressTest
+@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "the read found it")
+@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "notified of the entry")
+@Outcome(id = "0, 0", expect = FORBIDDEN, desc = "lost wake-up")
+@Outcome(id = "1, 1", expect = FORBIDDEN, desc = "notified of an entry that was already read")
+@State
+public class CursorAcrossCaptureTest {
+  private final WatchFixture stage = new WatchFixture();
+  private final AtomicInteger told = new AtomicInteger();
+  private final Cursor cursor;
+  private int read;
+
+  {
+    stage.insert("a", 1);
+    stage.insert("b", 2);
+    stage.publish(2);
+    stage.signal();
+    cursor = stage.table.open(WatchOptions.all(), told::incrementAndGet);
+    cursor.read(1, Long.MAX_VALUE);
+    cursor.read(1, Long.MAX_VALUE);
+  }
+
+  @Actor
+  public void write() {
+    stage.table.capture();
+    stage.insert("c", 3);
+    stage.publish(3);
+    stage.signal();
+  }
+
+  @Actor
+  public void watch() {
+    if (cursor.read(10, Long.MAX_VALUE) instanceof Cursor.Batch.Entries entries) {
+      read = entries.entries().size();
+    }
+  }
+
+  @Arbiter
+  public void sum(II_Result result) {
+    result.r1 = read;
+    result.r2 = told.get();
+  }
+}

@@ -1,5 +1,0 @@
-/** Log commands, their outcomes and their binary encoding. */
-@NullMarked
-package io.holdfast.kv.command;
-
-import org.jspecify.annotations.NullMarked;

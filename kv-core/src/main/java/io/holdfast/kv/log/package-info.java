@@ -1,5 +1,0 @@
-/** The interface between the state machine and consensus, and an in-memory implementation. */
-@NullMarked
-package io.holdfast.kv.log;
-
-import org.jspecify.annotations.NullMarked;

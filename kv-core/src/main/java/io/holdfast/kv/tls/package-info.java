@@ -1,5 +1,0 @@
-/** TLS file handling shared by client and peer connections. */
-@NullMarked
-package io.holdfast.kv.tls;
-
-import org.jspecify.annotations.NullMarked;

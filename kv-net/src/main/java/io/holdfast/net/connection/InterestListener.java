@@ -1,7 +1,0 @@
-package io.holdfast.net.connection;
-
-/** Receives subscription changes on an event loop, after they take effect. Must not block. */
-public interface InterestListener {
-  /** Called when a subscription to {@code pattern} is added or removed. */
-  void interestChanged(String pattern);
-}

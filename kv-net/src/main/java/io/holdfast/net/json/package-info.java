@@ -1,5 +1,0 @@
-/** Reading and writing of JSON message bodies. */
-@NullMarked
-package io.holdfast.net.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.holdfast.net.tls;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
-
-@ExtendWith(JdkTls.class)
-@Tag("extended")
-class JdkTlsGateTest extends TlsGateTest {}

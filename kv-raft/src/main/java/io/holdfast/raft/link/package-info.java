@@ -1,5 +1,0 @@
-/** The transport between cluster nodes, which replaces JRaft's default RPC layer. */
-@NullMarked
-package io.holdfast.raft.link;
-
-import org.jspecify.annotations.NullMarked;

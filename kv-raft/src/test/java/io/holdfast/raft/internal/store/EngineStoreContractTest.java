@@ -1,0 +1,24 @@
+package io.holdfast.raft.internal.store;
+
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.raft.internal.engine.jraft.EngineGroup;
+import io.holdfast.raft.internal.options.DurableStoreOptions;
+import io.holdfast.simulation.contract.KeyValueStoreContract;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the store contract with JRaft running the group. */
+@Tag("extended")
+class EngineStoreContractTest extends KeyValueStoreContract {
+  private final Path folder;
+
+  EngineStoreContractTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  @Override
+  protected KeyValueStore openStore() {
+    return DurableStore.open(DurableStoreOptions.at(folder).build(), EngineGroup::open);
+  }
+}

@@ -1,5 +1,0 @@
-/** The workloads, their load generators and the results of a round. */
-@NullMarked
-package io.holdfast.bench.load;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Aggregates results and prints them as text, Markdown or JSON. */
-@NullMarked
-package io.holdfast.bench.report;
-
-import org.jspecify.annotations.NullMarked;

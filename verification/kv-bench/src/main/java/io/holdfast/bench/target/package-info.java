@@ -1,5 +1,0 @@
-/** The interfaces through which workloads use a server. Each benchmarked system implements them. */
-@NullMarked
-package io.holdfast.bench.target;
-
-import org.jspecify.annotations.NullMarked;

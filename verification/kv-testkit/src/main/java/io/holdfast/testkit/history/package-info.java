@@ -1,5 +1,0 @@
-/** Records client histories and checks them against the store's guarantees. */
-@NullMarked
-package io.holdfast.testkit.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the simulated world. */
-@NullMarked
-package io.holdfast.testkit.simulation;
-
-import org.jspecify.annotations.NullMarked;

@@ -52,7 +52,7 @@ public interface Codec<T> {
    * @return a codec for the transformed values
    */
   default <R> Codec<R> then(Function<? super T, ? extends R> next) {
-    return new DescribedCodec<>(form(), isSecret(), bytes -> next.apply(decode(bytes)));
+    return described(form(), isSecret(), bytes -> next.apply(decode(bytes)));
   }
 
   /**
@@ -64,7 +64,7 @@ public interface Codec<T> {
    */
   default Codec<T> checked(Predicate<? super T> test, String rule) {
     String form = form() + " " + rule;
-    return new DescribedCodec<>(
+    return described(
         form,
         isSecret(),
         bytes -> {
@@ -82,7 +82,7 @@ public interface Codec<T> {
    * @return a codec whose values are masked in logs and messages
    */
   default Codec<T> secret() {
-    return new DescribedCodec<>(form(), true, this::decode);
+    return described(form(), true, this::decode);
   }
 
   /**
@@ -146,5 +146,10 @@ public interface Codec<T> {
    */
   static <T> Codec<List<T>> listOf(Codec<T> element) {
     return StandardCodecs.listOf(element);
+  }
+
+  private static <T> Codec<T> described(
+      String form, boolean secret, Function<Bytes, ? extends T> reading) {
+    return new DescribedCodec<>(form, secret, reading);
   }
 }

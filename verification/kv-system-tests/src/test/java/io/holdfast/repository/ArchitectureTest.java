@@ -1,5 +1,12 @@
 package io.holdfast.repository;
 
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.kv.store.InMemoryStore;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -41,6 +48,7 @@ import java.util.Set;
 @ArchTag("extended")
 class ArchitectureTest {
   private static final String ROOT = "io.holdfast.";
+  private static final String RAFT = "io.holdfast.raft.internal.";
   private static final String[] FOREIGN = {
     "com.alipay.sofa..", "io.nats..", "io.netty..", "io.holdfast..internal.."
   };
@@ -58,25 +66,41 @@ class ArchitectureTest {
           "election", Set.of("locks"),
           "schedule", Set.of("election", "locks"),
           "shedlock", Set.of("locks"),
-          "spring", Set.of("config", "election", "locks", "schedule"),
-          "node", Set.of("net.access", "net.extension", "net.http"),
-          "console",
-              Set.of("config", "election", "locks", "net.access", "net.http", "node", "schedule"),
+          "spring", Set.of("config", "election", "locks", "net.remote", "raft", "schedule"),
+          "junit", Set.of("net.server"),
+          "node", Set.of("net", "net.server", "raft"),
+          "console", Set.of("config", "election", "locks", "net", "net.server", "node", "schedule"),
           "cli",
               Set.of(
-                  "config",
-                  "console",
-                  "election",
-                  "locks",
-                  "net.http",
-                  "net.jetstream",
-                  "net.protocol",
-                  "net.remote",
-                  "node",
-                  "schedule"));
+                  "config", "console", "election", "locks", "net", "net.remote", "net.server", "node", "raft", "schedule"));
+
+  /** The command line has no Java API, and the simulation is not published. */
+  private static final DescribedPredicate<JavaClass> API =
+      resideOutsideOfPackages("..internal..", "io.holdfast.cli..", "io.holdfast.simulation..")
+          .and(resideInAPackage("io.holdfast.."))
+          .as("are in an API package");
+
+  private static final String[] CLIENT = {
+    "io.holdfast.net.remote..", "io.holdfast.net.internal..", "io.holdfast.net.tls.."
+  };
 
   @ArchTest
-  static final ArchRule theEngineStaysInRaft =
+  static final ArchRule onlyServersUseTheStoresEngine =
+      noClasses()
+          .that(
+              API.or(resideInAnyPackage(HANDED_TIME))
+                  .or(resideInAnyPackage(CLIENT))
+                  .or(resideInAnyPackage("io.holdfast.kv..", "io.holdfast.spring..")))
+          .and()
+          .resideOutsideOfPackage("io.holdfast.kv.internal.engine..")
+          .and(not(belongToAnyOf(InMemoryStore.class, HoldfastNode.class)))
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.holdfast.kv.internal.engine..")
+          .because("the API, the recipes and the client must work on any store");
+
+  @ArchTest
+  static final ArchRule jraftStaysInRaft =
       noClasses()
           .that()
           .resideOutsideOfPackage("io.holdfast.raft..")
@@ -86,10 +110,10 @@ class ArchitectureTest {
           .because("the consensus engine can be replaced as long as only one module knows it");
 
   @ArchTest
-  static final ArchRule jnatsStaysInNet =
+  static final ArchRule jnatsStaysInTheClient =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.net..", "io.holdfast..bench..jnats..")
+          .resideOutsideOfPackages("io.holdfast.net.remote.internal..", "io.holdfast.cli.bench.jnats")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.nats..")
@@ -97,14 +121,14 @@ class ArchitectureTest {
               "a recipe talks to a store, never to a client library; only the bench measures one");
 
   @ArchTest
-  static final ArchRule nettyStaysInNetAndThePeersLink =
+  static final ArchRule nettyStaysInTheServerAndThePeersLink =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.net..", "io.holdfast.raft.link..")
+          .resideOutsideOfPackages("io.holdfast.net.server.internal..", "io.holdfast.raft.internal.link")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..")
-          .because("sockets are the business of two packages");
+          .because("sockets are the business of the server and the link");
 
   @ArchTest
   static final ArchRule shedLockStaysInItsModule =
@@ -119,14 +143,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule ourApiSpeaksOurTypes =
       classes()
-          .that()
-          .resideInAnyPackage(
-              "io.holdfast.*",
-              "io.holdfast.net.server",
-              "io.holdfast.net.remote",
-              "io.holdfast.kv..")
-          .and()
-          .resideOutsideOfPackages("..internal..", "io.holdfast.cli", "io.holdfast.bench")
+          .that(API)
           .and(areOpenToUsers())
           .should(new NameNoForeignTypes())
           .because("a library named in a signature is one that users depend on");
@@ -135,7 +152,7 @@ class ArchitectureTest {
   static final ArchRule everyLineGoesThroughLog =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.kv.internal.logging", "io.holdfast.bench..")
+          .resideOutsideOfPackages("io.holdfast.kv.internal.logging", "io.holdfast.cli.bench..")
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
@@ -148,7 +165,7 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.holdfast.cli..", "io.holdfast.bench..", "io.holdfast.testkit..")
+              "io.holdfast.cli..", "io.holdfast.simulation..")
           .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
           .because("a standard stream can block");
 
@@ -176,26 +193,17 @@ class ArchitectureTest {
   static final ArchRule optionsAreRefusedInOneWay =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.cli..", "io.holdfast.bench..")
+          .resideOutsideOfPackage("io.holdfast.cli..")
           .and()
           .haveNameMatching(".*(Options|Limits|Config|Rules)(\\$Builder)?")
           .should()
           .callConstructorWhere(target(owner(assignableTo(IllegalArgumentException.class))))
           .because("a caller catches one family: HoldfastException, here InvalidArgumentException");
 
-  /**
-   * An API package creates the internal classes that implement it. All other references go one way,
-   * except that the scheduler takes its threads from kv-core's internal package.
-   */
+  /** An API package uses the internal classes that implement it. All other references go one way. */
   @ArchTest
   static void packagesDependOneWay(JavaClasses classes) {
-    SliceRule rule =
-        slices()
-            .matching("io.holdfast.(**)")
-            .should()
-            .beFreeOfCycles()
-            .ignoreDependency(
-                "io.holdfast.kv.time.ThreadScheduler", "io.holdfast.kv.internal.DaemonThreads");
+    SliceRule rule = slices().matching("io.holdfast.(**)").should().beFreeOfCycles();
     for (String owner : classes.stream().map(ArchitectureTest::ownerOf).distinct().toList()) {
       if (!owner.isEmpty()) {
         rule =
@@ -205,25 +213,37 @@ class ArchitectureTest {
     rule.because("a layer must be understandable without the layers above it").check(classes);
   }
 
-  /** The layers of {@code docs/contributing/architecture.md}. Each includes its own internals. */
+  /** With the previous rule, no other circle of classes can cross packages. */
+  @ArchTest
+  static void onlyStaticFactoriesFormCircles(JavaClasses classes) {
+    assertEquals(List.of(), new Circles(classes, API).shortestOfEach());
+  }
+
+  /** The layers of {@code docs/contributing/architecture.md}. */
   @ArchTest
   static final ArchRule raftLayersDependDownwards =
       layeredArchitecture()
           .consideringOnlyDependenciesInLayers()
-          .layer("API")
-          .definedBy("io.holdfast.raft")
-          .layer("internal")
-          .definedBy("io.holdfast.raft.internal..")
+          .layer("store")
+          .definedBy(RAFT + "store")
+          .layer("startup")
+          .definedBy(RAFT + "startup")
+          .layer("node")
+          .definedBy(RAFT + "[node|apply|read|disk|history|options|listener]")
           .layer("write")
-          .definedBy("io.holdfast.raft.write..")
+          .definedBy(RAFT + "write")
           .layer("cluster")
-          .definedBy("io.holdfast.raft.cluster..")
+          .definedBy(RAFT + "cluster")
           .layer("engine")
-          .definedBy("io.holdfast.raft.engine..")
+          .definedBy(RAFT + "engine..")
           .layer("storage")
-          .definedBy("io.holdfast.raft.storage..")
+          .definedBy(RAFT + "storage..")
           .layer("link")
-          .definedBy("io.holdfast.raft.link..")
+          .definedBy(RAFT + "link")
+          .whereLayer("store")
+          .mayNotBeAccessedByAnyLayer()
+          .whereLayer("startup")
+          .mayOnlyBeAccessedByLayers("store")
           .whereLayer("write")
           .mayOnlyAccessLayers("engine", "storage", "link")
           .whereLayer("cluster")
@@ -234,26 +254,6 @@ class ArchitectureTest {
           .mayNotAccessAnyLayer()
           .whereLayer("link")
           .mayNotAccessAnyLayer();
-
-  @ArchTest
-  static final ArchRule raftInternalsDoNotUseTheirCallers =
-      noClasses()
-          .that()
-          .resideInAPackage("io.holdfast.raft.internal..")
-          .should()
-          .dependOnClassesThat()
-          .haveNameMatching("io.holdfast.raft.(DurableStore|DurableNode|Recovery)")
-          .because("they need only the options, listeners and reports of the API");
-
-  @ArchTest
-  static final ArchRule onlyTheRaftApiUsesStartup =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages("io.holdfast.raft", "io.holdfast.raft.internal.startup")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.holdfast.raft.internal.startup")
-          .because("a running node must be understandable without its start-up");
 
   @ArchTest
   static final ArchRule modulesUseOnlyListedInternals =

@@ -121,6 +121,9 @@ public interface KeyValueStore extends AutoCloseable {
   /**
    * Reconfigures a bucket. Lower limits apply immediately.
    *
+   * <p>On NATS, stream settings that Holdfast does not know are kept, unless the user may not read
+   * the stream's info.
+   *
    * @param config the new configuration
    * @return the bucket
    * @throws NotFoundException if the bucket does not exist

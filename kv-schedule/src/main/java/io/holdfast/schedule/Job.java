@@ -118,6 +118,9 @@ public final class Job {
    * An attempt can therefore follow a later tick. At most 100 ticks of a job wait for an attempt,
    * and a further one that fails is not retried.
    *
+   * <p>A tick or trigger that is due starts before an attempt that is due. Pending attempts are
+   * dropped if the job is redefined with fewer.
+   *
    * @param attempts the number of attempts at a tick, including the first, from 1 to 1,000
    * @param backoff the wait after the first failure, which doubles after each further one; at least
    *     1 millisecond

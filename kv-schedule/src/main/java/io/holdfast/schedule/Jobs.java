@@ -118,6 +118,8 @@ public interface Jobs extends AutoCloseable {
    * Stops scheduling a job in this process. An active run continues, and the history is kept. To
    * change a job, remove it and add it again.
    *
+   * <p>If the job is added again within 30 seconds, the ticks in between count.
+   *
    * @param job the job's name
    * @return whether this process had such a job
    */

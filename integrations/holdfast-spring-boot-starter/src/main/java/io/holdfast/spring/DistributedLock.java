@@ -62,6 +62,11 @@ import org.springframework.core.annotation.AliasFor;
  * of a cancelled {@code Mono} then rolls back. The exception is a {@code Mono} that is cancelled
  * inside its caller's transaction, as by a {@code timeout} there: it is stopped at once. Losing the
  * lock cancels a {@code Mono} or an {@code async} stage that has not begun to commit.
+ *
+ * <h2>Shutdown</h2>
+ *
+ * <p>Locks stay usable while beans are destroyed, except for refresh-scoped beans and those that a
+ * servlet filter needs, which Spring destroys later. Inject the latter with {@code @Lazy}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

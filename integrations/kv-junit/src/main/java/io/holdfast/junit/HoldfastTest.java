@@ -42,6 +42,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>An otherwise passing test fails if it leaves a lock or leadership held, or a watch open, in
  * any bucket of its own store or cluster. The injected {@code Locks} is closed automatically, but
  * the test must release its locks. Background cleanup gets two seconds to finish.
+ *
+ * <p>That check ignores the locks of cancelled stages, those that a closed client keeps for a
+ * running task, and a cluster with fewer than two nodes.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

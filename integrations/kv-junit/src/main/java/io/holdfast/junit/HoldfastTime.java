@@ -36,6 +36,9 @@ public final class HoldfastTime implements Scheduler {
    * pause of a partition's task, run once for a whole skip. Nothing is skipped while a key has a
    * longer TTL than that, or a process is suspended.
    *
+   * <p>A message ID in its bucket's duplicate window also prevents a skip. The clock waits up to 1
+   * s for a task that is blocked, and 10 s for one that computes.
+   *
    * @param time how far to advance
    * @throws InterruptedException if interrupted while waiting
    */

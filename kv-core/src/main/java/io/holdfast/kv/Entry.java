@@ -168,16 +168,14 @@ public class Entry {
   }
 
   /**
-   * Returns when the TTL last started, in nanoseconds since the epoch: at the renewal of a
-   * lease, or else at the write. An entry from a watch may lack the renewals.
+   * Returns when the TTL last started, in nanoseconds since the epoch: at the renewal of a lease,
+   * or else at the write. An entry from a watch may lack the renewals.
    */
   public final long renewedEpochNanos() {
     return Math.max(createdEpochNanos, traits.renewedEpochNanos);
   }
 
-  /**
-   * Returns an equal entry with this {@link #renewedEpochNanos}.
-   */
+  /** Returns an equal entry with this {@link #renewedEpochNanos}. */
   public final Entry renewedAt(long epochNanos) {
     return epochNanos > createdEpochNanos ? new Entry(traits.renewedAt(epochNanos), this) : this;
   }

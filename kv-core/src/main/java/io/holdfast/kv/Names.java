@@ -5,9 +5,7 @@ import io.holdfast.kv.internal.text.Wildcards;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).
- */
+/** Validates bucket names, keys and filters (NATS ADR-6 and ADR-8). */
 public final class Names {
   /** The maximum length of a bucket name, in characters. */
   public static final int MAX_BUCKET_LENGTH = 250;

@@ -4,9 +4,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/**
- * Blocks on asynchronous results and unwraps their exceptions.
- */
+/** Blocks on asynchronous results and unwraps their exceptions. */
 public final class Waiting {
   private Waiting() {}
 

@@ -114,7 +114,8 @@ public final class HoldfastNode implements AutoCloseable {
    */
   public long backup(Path file) throws IOException, InterruptedException {
     try (var draft = new BackupDraft(file)) {
-      BackupFormat.write(Waiting.on(store.capture())::writeTo, new BufferedOutputStream(draft.sink()));
+      BackupFormat.write(
+          Waiting.on(store.capture())::writeTo, new BufferedOutputStream(draft.sink()));
       return draft.commit();
     }
   }

@@ -44,11 +44,7 @@ public final class HoldfastProcess implements Scheduler {
   private @Nullable Locks locks;
   private volatile boolean suspended;
 
-  HoldfastProcess(
-      String name,
-      String lockBucket,
-      TestScheduler scheduler,
-      SharedLog log) {
+  HoldfastProcess(String name, String lockBucket, TestScheduler scheduler, SharedLog log) {
     this.scheduler = scheduler;
     this.process = scheduler.process(name);
     this.lockBucket = lockBucket;

@@ -10,7 +10,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class TestWorld implements AutoCloseable {
   private final List<HoldfastProcess> processes = new CopyOnWriteArrayList<>();
 
-
   private final TestScheduler scheduler = TestScheduler.start(this::maySkip);
   private final SharedLog log = new SharedLog(scheduler);
 

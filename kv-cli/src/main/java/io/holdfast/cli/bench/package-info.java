@@ -1,4 +1,7 @@
-/** The {@code holdfast bench} command, which runs a plan against several servers in interleaved rounds. */
+/**
+ * The {@code holdfast bench} command, which runs a plan against several servers in interleaved
+ * rounds.
+ */
 @NullMarked
 package io.holdfast.cli.bench;
 

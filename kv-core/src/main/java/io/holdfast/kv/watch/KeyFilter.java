@@ -1,8 +1,8 @@
 package io.holdfast.kv.watch;
 
-import java.util.Collections;
 import io.holdfast.kv.internal.text.Wildcards;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -79,8 +79,7 @@ public interface RemoteCluster extends ClusterControl, QuotaControl, AutoCloseab
    * @throws IOException if the file cannot be written
    * @throws InterruptedException if interrupted
    */
-  long backup(Path file, ProgressListener progress)
-      throws IOException, InterruptedException;
+  long backup(Path file, ProgressListener progress) throws IOException, InterruptedException;
 
   /** Closes the connection. Idempotent. */
   @Override

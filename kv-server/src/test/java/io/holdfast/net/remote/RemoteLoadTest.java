@@ -57,7 +57,8 @@ class RemoteLoadTest {
             .build();
     store =
         ConnectedStore.over(
-            new ObservedLink(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))), options);
+            new ObservedLink(ReconnectingTransport.connect(RemoteOptions.settingsOf(options))),
+            options);
     local = server.local().createBucket(BucketConfig.of("b"));
     remote = store.bucket("b");
   }

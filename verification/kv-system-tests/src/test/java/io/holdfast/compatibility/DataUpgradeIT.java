@@ -47,9 +47,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>The release writes history, TTLs, leases, group members, locks, permits, partitions, job
  * state, durable consumers, a compaction and a local copy of settings, before and after a snapshot,
- * on one node and on three. Current clients and those of the latest release must then read the same data, all of it must
- * keep working, and the term history, node list and log position must be read. A restore of the
- * release's backup must give the same data and greater tokens.
+ * on one node and on three. Current clients and those of the latest release must then read the same
+ * data, all of it must keep working, and the term history, node list and log position must be read.
+ * A restore of the release's backup must give the same data and greater tokens.
  */
 @Tag("compatibility")
 @Timeout(900)

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * No mix of versions shortens the lock delay of a released client's lease of a day.
  *
- * <p>The current build opens what each release has backed up or restored, in snapshot formats 6 and 7.
+ * <p>The current build opens what each release has backed up or restored, in snapshot formats 6 and
+ * 7.
  */
 @Tag("compatibility")
 @Timeout(600)

@@ -1,16 +1,12 @@
 package io.holdfast.repository;
 
-import io.holdfast.node.HoldfastNode;
-import io.holdfast.kv.store.InMemoryStore;
-import java.util.List;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
 import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -19,6 +15,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -38,8 +35,11 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import com.tngtech.archunit.library.dependencies.SliceRule;
+import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.node.HoldfastNode;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -72,7 +72,16 @@ class ArchitectureTest {
           "console", Set.of("config", "election", "locks", "net", "net.server", "node", "schedule"),
           "cli",
               Set.of(
-                  "config", "console", "election", "locks", "net", "net.remote", "net.server", "node", "raft", "schedule"));
+                  "config",
+                  "console",
+                  "election",
+                  "locks",
+                  "net",
+                  "net.remote",
+                  "net.server",
+                  "node",
+                  "raft",
+                  "schedule"));
 
   /** The command line has no Java API, and the simulation is not published. */
   private static final DescribedPredicate<JavaClass> API =
@@ -113,7 +122,8 @@ class ArchitectureTest {
   static final ArchRule jnatsStaysInTheClient =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.net.remote.internal..", "io.holdfast.cli.bench.jnats")
+          .resideOutsideOfPackages(
+              "io.holdfast.net.remote.internal..", "io.holdfast.cli.bench.jnats")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.nats..")
@@ -124,7 +134,8 @@ class ArchitectureTest {
   static final ArchRule nettyStaysInTheServerAndThePeersLink =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.net.server.internal..", "io.holdfast.raft.internal.link")
+          .resideOutsideOfPackages(
+              "io.holdfast.net.server.internal..", "io.holdfast.raft.internal.link")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..")
@@ -164,8 +175,7 @@ class ArchitectureTest {
   static final ArchRule librariesDoNotPrint =
       noClasses()
           .that()
-          .resideOutsideOfPackages(
-              "io.holdfast.cli..", "io.holdfast.simulation..")
+          .resideOutsideOfPackages("io.holdfast.cli..", "io.holdfast.simulation..")
           .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
           .because("a standard stream can block");
 
@@ -200,7 +210,9 @@ class ArchitectureTest {
           .callConstructorWhere(target(owner(assignableTo(IllegalArgumentException.class))))
           .because("a caller catches one family: HoldfastException, here InvalidArgumentException");
 
-  /** An API package uses the internal classes that implement it. All other references go one way. */
+  /**
+   * An API package uses the internal classes that implement it. All other references go one way.
+   */
   @ArchTest
   static void packagesDependOneWay(JavaClasses classes) {
     SliceRule rule = slices().matching("io.holdfast.(**)").should().beFreeOfCycles();

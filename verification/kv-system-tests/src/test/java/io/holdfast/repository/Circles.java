@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds circles of top-level classes that lead from an API class through an internal one. The static
- * members of an API class do not count.
+ * Finds circles of top-level classes that lead from an API class through an internal one. The
+ * static members of an API class do not count.
  */
 final class Circles {
   private final Map<JavaClass, Set<JavaClass>> uses = new HashMap<>();

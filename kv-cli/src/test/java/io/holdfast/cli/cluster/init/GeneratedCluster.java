@@ -89,7 +89,8 @@ public record GeneratedCluster(Path directory, String host) {
     for (HoldfastNode node : nodes) {
       try (var scheduler = ThreadScheduler.create("reports");
           var remote =
-              (ClusterClient) RemoteCluster.connect(options(node, "admin", password("admin")), scheduler)) {
+              (ClusterClient)
+                  RemoteCluster.connect(options(node, "admin", password("admin")), scheduler)) {
         Eventually.until(
             Duration.ofSeconds(60),
             "every node's report",

@@ -1,4 +1,7 @@
-/** The link between the nodes' servers, and the reports that {@code holdfast status} collects over it. */
+/**
+ * The link between the nodes' servers, and the reports that {@code holdfast status} collects over
+ * it.
+ */
 @NullMarked
 package io.holdfast.kv.internal.cluster;
 

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Formats and parses durations for messages, options and configuration files.
- */
+/** Formats and parses durations for messages, options and configuration files. */
 public final class DurationText {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

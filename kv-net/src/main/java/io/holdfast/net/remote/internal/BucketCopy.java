@@ -34,8 +34,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Copies a bucket with its history and settings between two remote stores, for {@code
- * holdfast kv copy}. Single-use.
+ * Copies a bucket with its history and settings between two remote stores, for {@code holdfast kv
+ * copy}. Single-use.
  */
 public final class BucketCopy {
   private static final int BUFFERED_ENTRIES = 32;

@@ -53,7 +53,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Implements {@link RemoteCluster}, and collects the reports that {@code holdfast status} checks. */
+/**
+ * Implements {@link RemoteCluster}, and collects the reports that {@code holdfast status} checks.
+ */
 public final class ClusterClient implements RemoteCluster {
   private final ConnectionSettings settings;
   private final Transport transport;

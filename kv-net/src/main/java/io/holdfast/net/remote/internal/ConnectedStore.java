@@ -117,7 +117,8 @@ public final class ConnectedStore implements KeyValueStore {
   }
 
   /** Creates a store on an existing transport. */
-  public static ConnectedStore over(Transport transport, RemoteOptions options) throws InterruptedException {
+  public static ConnectedStore over(Transport transport, RemoteOptions options)
+      throws InterruptedException {
     Optional<Scheduler> callers = options.scheduler();
     if (callers.isPresent()) {
       return over(transport, callers.get(), options, () -> {});

@@ -1,4 +1,7 @@
-/** Implements the remote store and the cluster client from connections, requests, buckets and watches. */
+/**
+ * Implements the remote store and the cluster client from connections, requests, buckets and
+ * watches.
+ */
 @NullMarked
 package io.holdfast.net.remote.internal;
 

@@ -3,9 +3,7 @@ package io.holdfast.raft.internal.storage;
 import io.holdfast.kv.DamagedException;
 import java.nio.file.Path;
 
-/**
- * Thrown when a stored file is corrupt or missing. None of its data is served (guarantee G12).
- */
+/** Thrown when a stored file is corrupt or missing. None of its data is served (guarantee G12). */
 public final class DamagedFileException extends DamagedException {
   private static final long serialVersionUID = 1;
   private static final String REMEDY =

@@ -46,9 +46,7 @@ public interface Disk {
   /** Returns the available space in bytes, or {@link Long#MAX_VALUE} if unknown. */
   long usableBytes(Path folder);
 
-  /**
-   * An open file that supports one writer and concurrent readers.
-   */
+  /** An open file that supports one writer and concurrent readers. */
   interface DiskFile extends Closeable {
     /** Returns the size in bytes. */
     long size() throws IOException;
@@ -71,9 +69,7 @@ public interface Disk {
     void sync() throws IOException;
   }
 
-  /**
-   * Thrown when the file system is out of space.
-   */
+  /** Thrown when the file system is out of space. */
   final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -10,9 +10,7 @@ import java.nio.file.Path;
  * @param what a description of the problem
  */
 public record Finding(Severity severity, Path file, long offset, String what) {
-  /**
-   * The severity of a finding.
-   */
+  /** The severity of a finding. */
   public enum Severity {
     /** No acknowledged data is affected, and the next start repairs it. */
     HARMLESS,

@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A base class for disk decorators, as thread-safe as its delegate.
- */
+/** A base class for disk decorators, as thread-safe as its delegate. */
 public abstract class ForwardingDisk implements Disk {
   private final Disk disk;
 
@@ -66,9 +64,7 @@ public abstract class ForwardingDisk implements Disk {
     return disk.usableBytes(folder);
   }
 
-  /**
-   * A base class for file decorators.
-   */
+  /** A base class for file decorators. */
   public abstract static class ForwardingFile implements DiskFile {
     private final DiskFile file;
 

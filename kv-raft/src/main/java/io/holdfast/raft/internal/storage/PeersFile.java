@@ -18,9 +18,7 @@ public final class PeersFile {
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"
   private static final int VERSION = 1;
 
-  /**
-   * An encoded member list and its version, which starts at 1.
-   */
+  /** An encoded member list and its version, which starts at 1. */
   public record Peers(long version, String text) {}
 
   private final AtomicFile file;

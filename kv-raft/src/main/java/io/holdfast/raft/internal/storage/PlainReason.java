@@ -8,9 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/**
- * Describes I/O errors without exception class names.
- */
+/** Describes I/O errors without exception class names. */
 public final class PlainReason {
   private PlainReason() {}
 

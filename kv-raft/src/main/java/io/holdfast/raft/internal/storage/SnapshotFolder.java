@@ -341,9 +341,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
-   * A durable snapshot. Immutable; usable by any thread.
-   */
+  /** A durable snapshot. Immutable; usable by any thread. */
   public interface Snapshot {
     /** Returns the metadata. */
     Meta meta();
@@ -370,9 +368,7 @@ public final class SnapshotFolder implements AutoCloseable {
     default void release() {}
   }
 
-  /**
-   * A snapshot being written. Confined to one thread at a time.
-   */
+  /** A snapshot being written. Confined to one thread at a time. */
   public interface Draft extends AutoCloseable {
     /**
      * Returns the output stream, which need not be closed. Writes may throw {@link

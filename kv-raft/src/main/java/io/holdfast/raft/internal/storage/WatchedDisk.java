@@ -23,9 +23,7 @@ public final class WatchedDisk extends ForwardingDisk {
     super(disk);
   }
 
-  /**
-   * A pending operation, compared by identity.
-   */
+  /** A pending operation, compared by identity. */
   public static final class Call {
     private final String what;
     private final Path file;

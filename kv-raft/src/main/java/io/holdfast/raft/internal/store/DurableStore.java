@@ -53,8 +53,9 @@ public final class DurableStore {
    *
    * @param options the data directory and settings
    * @return the store
-   * @throws io.holdfast.raft.internal.storage.DirectoryRefusedException if the directory is in use, belongs
-   *     to another node, has a newer format or is not writable, or if the cluster rejects the node
+   * @throws io.holdfast.raft.internal.storage.DirectoryRefusedException if the directory is in use,
+   *     belongs to another node, has a newer format or is not writable, or if the cluster rejects
+   *     the node
    * @throws io.holdfast.kv.DamagedException if stored data is corrupt; nothing is modified
    * @throws io.holdfast.kv.UnavailableException if opening or joining times out, or the disk fails
    */

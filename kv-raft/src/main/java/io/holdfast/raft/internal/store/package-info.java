@@ -1,4 +1,7 @@
-/** Opens a durable store, standalone or replicated, and recovers one. Uses every other package of this module. */
+/**
+ * Opens a durable store, standalone or replicated, and recovers one. Uses every other package of
+ * this module.
+ */
 @NullMarked
 package io.holdfast.raft.internal.store;
 

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #applied} and {@link #restored}.
  */
 final class Forwarder {
-  /** Sends requests to the leader; see {@link io.holdfast.raft.internal.engine.ConsensusGroup#ask}. */
+  /**
+   * Sends requests to the leader; see {@link io.holdfast.raft.internal.engine.ConsensusGroup#ask}.
+   */
   @FunctionalInterface
   interface Transport {
     /** Must not block. */

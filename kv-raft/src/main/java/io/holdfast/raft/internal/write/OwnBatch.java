@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * A batch proposed by this node, with its decoded log entry. Immutable.
- */
+/** A batch proposed by this node, with its decoded log entry. Immutable. */
 public final class OwnBatch implements Proposal {
   private final Batcher batcher;
   private final Batch batch;

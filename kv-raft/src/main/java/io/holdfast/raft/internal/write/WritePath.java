@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
  * completed once, by the node that accepted it. Thread-safe.
  */
 public final class WritePath {
-  /**
-   * The node operations needed by the write path. Thread-safe and non-blocking.
-   */
+  /** The node operations needed by the write path. Thread-safe and non-blocking. */
   public interface Node {
     /** Returns the consensus group. Called only after it has opened. */
     ConsensusGroup group();

@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <pre>{@code export MAVEN_OPTS=-XX:TieredStopAtLevel=4
  * mvn -q -Pfast -pl kv-raft test-compile exec:java -Dexec.classpathScope=test \
- *   -Dexec.mainClass=io.holdfast.raft.internal.store.DurableStoreBench -Dexec.args=/var/tmp/bench}</pre>
+ *   -Dexec.mainClass=io.holdfast.raft.internal.store.DurableStoreBench -Dexec.args=/var/tmp/bench}
+ * </pre>
  */
 final class DurableStoreBench {
   private static final int ROUNDS = 5;

@@ -173,7 +173,8 @@ class RecoveryTest {
     assertThrows(
         DiskFullException.class,
         () ->
-            new DirectoryRecovery(RecoveryOptions.DEFAULT, FaultyDisk.withCapacity(1 << 20), Instant::now)
+            new DirectoryRecovery(
+                    RecoveryOptions.DEFAULT, FaultyDisk.withCapacity(1 << 20), Instant::now)
                 .restore(backup(), target()));
     assertMessage(
         "did not finish", assertThrows(DirectoryRefusedException.class, () -> open(target())));

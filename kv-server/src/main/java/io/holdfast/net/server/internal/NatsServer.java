@@ -162,8 +162,7 @@ public final class NatsServer implements AutoCloseable {
         options.meters() == null ? ServerListener.NONE : new ServerMeters(options.meters());
     var serverInfo = new ServerInfoProvider(serverId(), options, link != null);
     var clients = new Clients(serverInfo);
-    var pipeline =
-        new NatsPipeline(limitsOf(options), router, clients, events, gate, tls::current);
+    var pipeline = new NatsPipeline(limitsOf(options), router, clients, events, gate, tls::current);
     var accepted = new AcceptedChannels(loops.next());
     ChannelFuture bound =
         new ServerBootstrap()

@@ -1,4 +1,7 @@
-/** The tests that every store must pass, {@link io.holdfast.simulation.contract.KeyValueStoreContract}. */
+/**
+ * The tests that every store must pass, {@link
+ * io.holdfast.simulation.contract.KeyValueStoreContract}.
+ */
 @NullMarked
 package io.holdfast.simulation.contract;
 

@@ -28,7 +28,8 @@ import org.openjdk.jcstress.infra.results.LI_Result;
 public class DirectLogCloseTest {
   private final CountingState state = new CountingState();
   private final DirectLog log = DirectLog.open(state, new InlineScheduler());
-  private CompletableFuture<io.holdfast.kv.internal.engine.command.Outcome> answer = new CompletableFuture<>();
+  private CompletableFuture<io.holdfast.kv.internal.engine.command.Outcome> answer =
+      new CompletableFuture<>();
 
   @Actor
   public void submit() {

@@ -221,7 +221,8 @@ public sealed interface Command {
   }
 
   /**
-   * Sets the default quota, and ends {@link io.holdfast.kv.internal.engine.table.QuotaSource#LEGACY} accounting.
+   * Sets the default quota, and ends {@link
+   * io.holdfast.kv.internal.engine.table.QuotaSource#LEGACY} accounting.
    *
    * @param bytes the quota that applies unless one was set explicitly
    * @param reset whether to discard an explicit quota

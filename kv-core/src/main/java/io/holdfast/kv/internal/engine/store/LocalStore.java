@@ -21,16 +21,17 @@ import java.util.function.Predicate;
 /**
  * A store whose state is in this process. Thread-safe.
  *
- * <p>The methods added to {@link KeyValueStore} are for servers: raw
- * commands, read barriers and lock-free views. Their futures may complete on the apply thread, so
- * callbacks must never block.
+ * <p>The methods added to {@link KeyValueStore} are for servers: raw commands, read barriers and
+ * lock-free views. Their futures may complete on the apply thread, so callbacks must never block.
  */
 public interface LocalStore extends KeyValueStore {
   /**
-   * Validates and submits a raw command; see {@link io.holdfast.kv.internal.engine.log.CommandLog#submit}.
+   * Validates and submits a raw command; see {@link
+   * io.holdfast.kv.internal.engine.log.CommandLog#submit}.
    *
    * @param command the command
-   * @return its outcome; fails if {@link io.holdfast.kv.internal.engine.command.CommandRules} rejects the command
+   * @return its outcome; fails if {@link io.holdfast.kv.internal.engine.command.CommandRules}
+   *     rejects the command
    */
   CompletableFuture<Outcome> submit(Command command);
 

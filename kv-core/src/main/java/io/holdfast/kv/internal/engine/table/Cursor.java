@@ -33,9 +33,7 @@ public interface Cursor extends AutoCloseable {
   @Override
   void close();
 
-  /**
-   * The result of a read.
-   */
+  /** The result of a read. */
   sealed interface Batch {
     /**
      * A possibly empty batch.
@@ -53,14 +51,10 @@ public interface Cursor extends AutoCloseable {
      */
     record Compacted(long oldestRevision) implements Batch {}
 
-    /**
-     * The bucket was deleted.
-     */
+    /** The bucket was deleted. */
     record BucketGone() implements Batch {}
 
-    /**
-     * The store stopped after failing to apply a command.
-     */
+    /** The store stopped after failing to apply a command. */
     record Stopped(StoreClosedException why) implements Batch {}
   }
 }

@@ -8,9 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds keys by a prefix of whole tokens.
- */
+/** Finds keys by a prefix of whole tokens. */
 @FunctionalInterface
 public interface KeyPrefixes {
   /**

@@ -1,8 +1,6 @@
 package io.holdfast.kv.internal.engine.table;
 
-/**
- * How a store got its quota. The order is part of the snapshot format, so only append.
- */
+/** How a store got its quota. The order is part of the snapshot format, so only append. */
 public enum QuotaSource {
   /**
    * The store follows the rules of the first release: no default, no reserve for locks and no

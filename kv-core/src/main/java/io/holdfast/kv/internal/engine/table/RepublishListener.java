@@ -1,8 +1,6 @@
 package io.holdfast.kv.internal.engine.table;
 
-/**
- * Receives the entries that buckets republish.
- */
+/** Receives the entries that buckets republish. */
 @FunctionalInterface
 public interface RepublishListener {
   /**

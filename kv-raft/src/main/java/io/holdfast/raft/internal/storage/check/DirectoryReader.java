@@ -19,13 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the snapshot and log of a locked data directory without modifying them.
- */
+/** Reads the snapshot and log of a locked data directory without modifying them. */
 public final class DirectoryReader {
-  /**
-   * Receives the stored state in order.
-   */
+  /** Receives the stored state in order. */
   public interface Visitor {
     /** Receives the latest snapshot, if there is one. */
     void snapshot(InputStream content) throws IOException;

@@ -29,7 +29,8 @@ public final class ScrubPass implements AutoCloseable {
     this(directory.scrubbing(), vote.scrubbing(), snapshots.scrubbing(), log.scrubbing());
   }
 
-  public ScrubPass(FileScrub identity, FileScrub vote, List<FileScrub> snapshots, List<FileScrub> log) {
+  public ScrubPass(
+      FileScrub identity, FileScrub vote, List<FileScrub> snapshots, List<FileScrub> log) {
     pending.add(identity);
     pending.add(vote);
     pending.addAll(snapshots);

@@ -51,8 +51,7 @@ public final class Accounts {
   public String digest() {
     String text =
         Stream.of(rules.users().stream(), previous.stream(), Stream.ofNullable(rules.tokenUser()))
-            .flatMap(
-                group -> Stream.concat(group.map(Accounts::describe).sorted(), Stream.of("")))
+            .flatMap(group -> Stream.concat(group.map(Accounts::describe).sorted(), Stream.of("")))
             .collect(Collectors.joining("\n"));
     try {
       byte[] hash =
@@ -95,7 +94,10 @@ public final class Accounts {
 
   /** Returns the user for the first name that has one, or null. */
   @Nullable User firstOf(List<String> names) {
-    return names.stream().flatMap(name -> Stream.ofNullable(rules.user(name))).findFirst().orElse(null);
+    return names.stream()
+        .flatMap(name -> Stream.ofNullable(rules.user(name)))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the hashed passwords or token. */

@@ -2,9 +2,7 @@ package io.holdfast.net.server.internal.access;
 
 import java.time.Duration;
 
-/**
- * The result of authenticating a {@link Login}.
- */
+/** The result of authenticating a {@link Login}. */
 public sealed interface Verdict {
   /**
    * Authentication succeeded.

@@ -52,7 +52,10 @@ final class ReadHandler {
   }
 
   CompletionStage<Bytes> lockBuckets(Permissions user) {
-    return store.readBarrier().thenApplyAsync(_ -> LockBuckets.reply(ReadableLockBuckets.of(store.view(), user)), readers);
+    return store
+        .readBarrier()
+        .thenApplyAsync(
+            _ -> LockBuckets.reply(ReadableLockBuckets.of(store.view(), user)), readers);
   }
 
   CompletionStage<Bytes> status(String bucket) {

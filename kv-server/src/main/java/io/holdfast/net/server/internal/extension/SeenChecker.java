@@ -25,7 +25,8 @@ final class SeenChecker {
             .filter(each -> !hasReached(store.view(), each) && mayUse(user, each.bucket()))
             .toList();
     if (missing.isEmpty() || store.isIsolated()) {
-      return CompletableFuture.completedFuture(missing.isEmpty() ? SeenCheck.REACHED : SeenCheck.UNCONFIRMED);
+      return CompletableFuture.completedFuture(
+          missing.isEmpty() ? SeenCheck.REACHED : SeenCheck.UNCONFIRMED);
     }
     return store
         .readBarrier()
@@ -39,14 +40,18 @@ final class SeenChecker {
                     .orElse(SeenCheck.REACHED));
   }
 
-  /** Returns whether a store has reached a revision. It may have deleted or recreated the bucket since. */
+  /**
+   * Returns whether a store has reached a revision. It may have deleted or recreated the bucket
+   * since.
+   */
   private static boolean hasReached(StoreView store, SeenRevision seen) {
     BucketView now = store.bucket(seen.bucket());
     if (now == null) {
       return store.lastIncarnation() >= seen.incarnation();
     }
     long current = now.id().incarnation();
-    return current > seen.incarnation() || (current == seen.incarnation() && now.lastRevision() >= seen.revision());
+    return current > seen.incarnation()
+        || (current == seen.incarnation() && now.lastRevision() >= seen.revision());
   }
 
   /** The answer would reveal the revision of any other bucket. */

@@ -76,7 +76,9 @@ final class TransactionHandler {
             sender)
         .thenApply(outcome ->
             outcome instanceof Outcome.KeptAlive kept
-                ? KeepAliveJson.reply(new KeepAliveJson.Reply(kept.incarnation(), kept.revision(), kept.result()), standalone)
+                ? KeepAliveJson.reply(
+                    new KeepAliveJson.Reply(kept.incarnation(), kept.revision(), kept.result()),
+                    standalone)
                 : reply(bucket, outcome));
   }
 

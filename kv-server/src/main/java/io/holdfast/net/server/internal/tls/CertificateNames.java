@@ -10,9 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/**
- * Extracts user names from a verified client certificate.
- */
+/** Extracts user names from a verified client certificate. */
 public final class CertificateNames {
   /** The subject alternative name types for email and DNS (RFC 5280, 4.2.1.6). */
   private static final List<Integer> KINDS = List.of(1, 2);

@@ -23,9 +23,7 @@ public final class TlsGate extends ByteToMessageDecoder {
   private static final int TLS_RECORD = 0x16;
   private static final int MAX_BACKLOG_BYTES = 64 << 10;
 
-  /**
-   * The callbacks of a {@link TlsGate}, invoked on the event loop.
-   */
+  /** The callbacks of a {@link TlsGate}, invoked on the event loop. */
   public interface Connection {
     /** Sends the initial {@code INFO}, encrypted if TLS is already established. */
     void greet();

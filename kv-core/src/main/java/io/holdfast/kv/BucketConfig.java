@@ -1,6 +1,5 @@
 package io.holdfast.kv;
 
-import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.text.DurationText;
 import java.time.Duration;
 import java.util.Collections;
@@ -370,7 +369,7 @@ public record BucketConfig(
     }
 
     private static Duration defaultWindow(Duration ttl) {
-      return ttl.isZero() ? DEFAULT_WINDOW : Durations.min(ttl, DEFAULT_WINDOW);
+      return ttl.isZero() || ttl.compareTo(DEFAULT_WINDOW) > 0 ? DEFAULT_WINDOW : ttl;
     }
 
     /**

@@ -118,7 +118,12 @@ public final class HttpListener implements AutoCloseable {
         var end =
             channel
                 .eventLoop()
-                .schedule(() -> channel.close(), lifetime.toMillis(), TimeUnit.MILLISECONDS);
+                .schedule(
+                    () -> {
+                      var _ = channel.close();
+                    },
+                    lifetime.toMillis(),
+                    TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> end.cancel(false));
       }
       if (tls != null) {

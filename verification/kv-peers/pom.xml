@@ -22,6 +22,12 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

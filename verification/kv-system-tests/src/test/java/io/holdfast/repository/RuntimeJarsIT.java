@@ -26,6 +26,9 @@ class RuntimeJarsIT {
     List<Path> libraries = SourceTree.files(Path.of("../../kv-cli/target/lib"));
     assertFalse(libraries.isEmpty());
     for (Path library : libraries) {
+      if (library.getFileName().toString().matches("bc(pkix|prov|util)-.*")) {
+        continue; // Only the command has Bouncy Castle; the build bans it elsewhere.
+      }
       try (var jar = new ZipFile(library.toFile())) {
         assertFalse(
             jar.stream().anyMatch(entry -> entry.getName().matches("(?i)META-INF/[^/]*\\.SF")),

@@ -31,7 +31,7 @@ public final class FreePorts {
       for (int tries = 0; held.size() < count; tries++) {
         if (tries == MAX_TRIES) {
           throw new UnavailableException(
-              "cannot find %d free ports between %d and %d; stop the programs that use them"
+              "cannot find %s free ports between %s and %s; stop the programs that use them"
                   .formatted(count, FIRST, END - 1));
         }
         // Keep the sockets open until the end, so that no port is chosen twice.

@@ -107,7 +107,7 @@ public final class OverloadLoad implements Load {
           Metric.GRANT_AFTER_LOAD, recovery.orElse(MAX_RECOVERY).toNanos() / 1e6, Math::max);
       if (recovery.isEmpty()) {
         errors.add(
-            "no call succeeded for %d s after %d times the capacity"
+            "no call succeeded for %s s after %s times the capacity"
                 .formatted(MAX_RECOVERY.toSeconds(), step.multiple));
       }
       arrivals.drain(MAX_RECOVERY);

@@ -114,7 +114,7 @@ final class QueueRun {
   private void checkDeadline(String step) throws TimeoutException {
     if (System.nanoTime() - started > timeout.toNanos()) {
       throw new TimeoutException(
-          "%s %d waiters timed out after %s; raise --queue-timeout or lower --waiters"
+          "%s %s waiters timed out after %s; raise --queue-timeout or lower --waiters"
               .formatted(step, waiters, DurationText.of(timeout)));
     }
   }

@@ -45,7 +45,7 @@ public final class Network implements AutoCloseable {
           new InetSocketAddress(DELAYED, port), new InetSocketAddress(DIRECT, port), delay);
     } catch (IOException e) {
       throw new UnavailableException(
-          "cannot delay traffic through %s:%d: %s; add that address to the loopback interface"
+          "cannot delay traffic through %s:%s: %s; add that address to the loopback interface"
               .formatted(DELAYED, port, e.getMessage()),
           e);
     }

@@ -10,8 +10,8 @@ final class Numbers {
   /** Formats about three significant digits, with thousands separators. */
   static String number(double value) {
     double size = Math.abs(value);
-    String form = size >= 100 || size == 0 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f";
-    return String.format(Locale.ROOT, form, value);
+    return String.format(
+        Locale.ROOT, size >= 100 || size == 0 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f", value);
   }
 
   /** Formats a summary as {@code median [min–max]}. */

@@ -1,4 +1,4 @@
-/** Thread factories and executors. Uses only the log, so that the schedulers can use it. */
+/** Thread factories and executors. Uses only logging, so that the schedulers can use it. */
 @NullMarked
 package io.holdfast.kv.internal.thread;
 

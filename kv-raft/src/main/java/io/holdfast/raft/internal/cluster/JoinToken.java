@@ -10,8 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The information that a new node needs to join a cluster. It is not a secret: the cluster must
- * still admit the node, and admits only one directory. This is advanced API; applications pass the
- * token as a string.
+ * still admit the node, and admits only one directory.
  *
  * @param cluster the ID shared by the members' directories
  * @param birth the unique cluster ID

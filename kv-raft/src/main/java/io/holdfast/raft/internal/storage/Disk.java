@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A thread-safe file system abstraction. Data is durable only after {@link DiskFile#sync}, and file
- * names only after {@link #syncFolder}. This is advanced API for injecting faults in tests.
+ * names only after {@link #syncFolder}.
  */
 public interface Disk {
   /**

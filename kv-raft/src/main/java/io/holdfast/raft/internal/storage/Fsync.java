@@ -1,6 +1,6 @@
 package io.holdfast.raft.internal.storage;
 
-/** The durability of an acknowledged write (guarantee G8). This is advanced API. */
+/** The durability of an acknowledged write (guarantee G8). */
 public enum Fsync {
   /** Writes are synced to disk and survive a power failure. */
   SYNC,

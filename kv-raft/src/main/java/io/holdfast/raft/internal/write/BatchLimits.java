@@ -3,7 +3,7 @@ package io.holdfast.raft.internal.write;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * Limits on batching and pending writes. This is advanced API.
+ * Limits on batching and pending writes.
  *
  * @param batchCommands the maximum number of commands per log entry
  * @param batchBytes the size at which a batch is sealed, at most {@value #MAX_BATCH_BYTES}; its

@@ -11,8 +11,7 @@ import io.holdfast.kv.internal.engine.table.StoredConsumer;
 import java.util.List;
 
 /**
- * An immutable change to the replicated state. This is advanced API, exposed by {@link
- * io.holdfast.kv.internal.engine.store.LocalStore}.
+ * An immutable change to the replicated state.
  *
  * <p>Constructors validate only structure, because old logs are replayed through them. Limits are
  * checked when a command is applied.

@@ -3,7 +3,7 @@ package io.holdfast.kv.internal.engine.command;
 import io.holdfast.kv.internal.LeaseKeeper;
 import io.holdfast.kv.internal.engine.table.StateUsage;
 
-/** The immutable result of applying a command, identical on every replica. This is advanced API. */
+/** The immutable result of applying a command, identical on every replica. */
 public sealed interface Outcome {
   /**
    * A write was applied. Operation {@code i} has revision {@code firstRevision + i}.

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the store API on a {@link CommandLog}: writes become commands, and reads use the read
- * barrier. Thread-safe. This is advanced API for implementing stores.
+ * barrier. Thread-safe.
  */
 public final class LogBackedStore implements LocalStore {
   /** The default request timeout. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe, lock-free view of one bucket's applied state. Readers never observe a partial
- * transaction. This is advanced API.
+ * transaction.
  */
 public interface BucketView {
   /** The most key comparisons that a thread may make while others wait for it. */

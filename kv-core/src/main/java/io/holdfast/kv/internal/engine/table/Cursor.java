@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * A filtered position in a bucket's revision order. It uses constant memory regardless of lag
- * (guarantees G20, G22, G24). Only {@link #close} and {@link #pending} are thread-safe. This is
- * advanced API.
+ * (guarantees G20, G22, G24). Only {@link #close} and {@link #pending} are thread-safe.
  */
 public interface Cursor extends AutoCloseable {
   /**

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe, lock-free view of all buckets. Each call observes the state at some instant during
- * the call. This is advanced API.
+ * the call.
  */
 public interface StoreView {
   /**

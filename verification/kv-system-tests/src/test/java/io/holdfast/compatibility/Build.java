@@ -82,7 +82,12 @@ final class Build {
 
   /** Returns this build's version of a class. */
   Class<?> load(Class<?> current) throws ClassNotFoundException {
-    return loader.loadClass(current.getName());
+    return load(current.getName());
+  }
+
+  /** Returns a class by the name that it has in this build. */
+  Class<?> load(String className) throws ClassNotFoundException {
+    return loader.loadClass(className);
   }
 
   /** Runs a {@code holdfast} command, which must succeed. */

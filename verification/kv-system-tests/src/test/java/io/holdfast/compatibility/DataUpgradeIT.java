@@ -200,8 +200,8 @@ class DataUpgradeIT {
    */
   @Test
   void shouldReadTheNodeListFileOfTheLatestRelease() throws Exception {
-    Class<?> scope = Build.LATEST.load(StorageScope.class);
-    Class<?> list = Build.LATEST.load(NodeListFile.class);
+    Class<?> scope = Build.LATEST.load("io.holdfast.raft.storage.StorageScope");
+    Class<?> list = Build.LATEST.load("io.holdfast.raft.storage.internal.NodeListFile");
     Object file =
         list.getConstructor(Path.class, scope)
             .newInstance(directory, scope.getMethod("standalone").invoke(null));

@@ -15,9 +15,14 @@ import java.util.regex.Pattern;
  * @param jwt the user JWT for NATS servers in operator mode, or empty
  */
 record UserKey(NkeySeed seed, String jwt) {
-  private static final Pattern SEED = Pattern.compile("^\\s*(SU[A-Z2-7]+)\\s*$", Pattern.MULTILINE);
+  /** Includes what pasting leaves behind, such as a no-break space or a byte order mark. */
+  private static final String SPACE = "[\\s\\p{Z}\\p{Cf}]";
+
+  private static final Pattern SEED =
+      Pattern.compile("^" + SPACE + "*(SU[A-Z2-7]+)" + SPACE + "*$", Pattern.MULTILINE);
   private static final Pattern JWT =
-      Pattern.compile("-BEGIN NATS USER JWT-+\\s+(\\S+)\\s+-+END NATS USER JWT-");
+      Pattern.compile(
+          "-BEGIN NATS USER JWT-+" + SPACE + "+([!-~]+)" + SPACE + "+-+END NATS USER JWT-");
 
   /** Loads a seed file. */
   static UserKey ofSeed(Path file) {

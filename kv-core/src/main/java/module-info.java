@@ -37,6 +37,7 @@ module io.holdfast.kv {
       io.holdfast.raft,
       io.holdfast.server;
   exports io.holdfast.kv.internal.engine.command to
+      io.holdfast.console,
       io.holdfast.junit,
       io.holdfast.node,
       io.holdfast.raft,
@@ -60,6 +61,7 @@ module io.holdfast.kv {
       io.holdfast.console,
       io.holdfast.junit,
       io.holdfast.node,
+      io.holdfast.raft,
       io.holdfast.server;
   exports io.holdfast.kv.internal.logging to
       io.holdfast.cli,

@@ -14,5 +14,6 @@ module io.holdfast.election {
   exports io.holdfast.election.internal.partition to
       io.holdfast.cli,
       io.holdfast.console,
-      io.holdfast.schedule;
+      io.holdfast.schedule,
+      io.holdfast.spring;
 }

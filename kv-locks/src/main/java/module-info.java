@@ -33,13 +33,13 @@ module io.holdfast.locks {
   exports io.holdfast.locks.internal.namespace to
       io.holdfast.shedlock,
       io.holdfast.spring;
-  exports io.holdfast.locks.internal.rows to
-      io.holdfast.spring;
   exports io.holdfast.locks.internal.protocol to
       io.holdfast.cli,
       io.holdfast.console,
       io.holdfast.election,
       io.holdfast.schedule,
+      io.holdfast.spring;
+  exports io.holdfast.locks.internal.rows to
       io.holdfast.spring;
   exports io.holdfast.locks.internal.session to
       io.holdfast.election;

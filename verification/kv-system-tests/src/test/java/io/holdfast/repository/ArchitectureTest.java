@@ -1,5 +1,11 @@
 package io.holdfast.repository;
 
+import java.util.TreeSet;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.nio.ByteBuffer;
+import java.lang.module.ModuleDescriptor;
+import java.io.IOException;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -275,6 +281,41 @@ class ArchitectureTest {
                   DescribedPredicate.describe(
                       "internal classes of other modules are listed", ArchitectureTest::isListed)))
           .because("internal classes may change, so their users must be known");
+
+  /** The compiler checks this only for users that have a module descriptor. */
+  @ArchTest
+  static void modulesExportWhatOthersUse(JavaClasses classes) throws IOException {
+    var missing = new TreeSet<String>();
+    for (String folder : List.of("core", "net", "locks", "election", "config", "schedule")) {
+      Path file = Path.of("../../kv-" + folder, "target/classes/module-info.class");
+      var module = ModuleDescriptor.read(ByteBuffer.wrap(Files.readAllBytes(file)));
+      for (JavaClass type : classes) {
+        String user = javaModuleOf(type);
+        if (!user.equals(module.name()) && !user.endsWith(".simulation")) {
+          type.getDirectDependenciesFromSelf().stream()
+              .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+              .filter(used -> javaModuleOf(used).equals(module.name()))
+              .filter(used -> !exports(module, used.getPackageName(), user))
+              .forEach(used -> missing.add(used.getPackageName() + " to " + user));
+        }
+      }
+    }
+    assertEquals(Set.of(), missing);
+  }
+
+  private static boolean exports(ModuleDescriptor module, String packageName, String user) {
+    return module.exports().stream()
+        .filter(export -> export.source().equals(packageName))
+        .anyMatch(export -> !export.isQualified() || export.targets().contains(user));
+  }
+
+  private static String javaModuleOf(JavaClass type) {
+    String name = type.getPackageName();
+    if (!name.startsWith(ROOT)) {
+      return "";
+    }
+    return ROOT + (name.matches(ROOT + "net.(server|access).*") ? "server" : moduleOf(name));
+  }
 
   private static boolean isListed(Dependency dependency) {
     String owner = ownerOf(dependency.getTargetClass());

@@ -1,11 +1,5 @@
 package io.holdfast.repository;
 
-import java.util.TreeSet;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.ByteBuffer;
-import java.lang.module.ModuleDescriptor;
-import java.io.IOException;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -43,11 +37,17 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import com.tngtech.archunit.library.dependencies.SliceRule;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.node.HoldfastNode;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Package dependency rules that the module POMs cannot express. */
 @AnalyzeClasses(packages = "io.holdfast", importOptions = ImportOption.DoNotIncludeTests.class)

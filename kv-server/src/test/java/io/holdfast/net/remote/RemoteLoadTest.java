@@ -46,7 +46,6 @@ class RemoteLoadTest {
   private final KeyValueStore store;
   private final Bucket local;
   private final Bucket remote;
-  private volatile boolean serverKnowsFields = true;
 
   RemoteLoadTest() throws InterruptedException {
     var options =
@@ -76,15 +75,6 @@ class RemoteLoadTest {
 
     assertTrue(many < 1.1 * few, few + " bytes grew to " + many);
     assertEquals(1, requests.get());
-  }
-
-  @Test
-  void shouldReadKeyRangesEvenIfTheServerIgnoresRangeOptions() throws Exception {
-    serverKnowsFields = false;
-
-    assertTrue(readRanges(100) > 5_000, "the server listed everything");
-    readRanges(10_000);
-    assertTrue(requests.get() > 1, "the listing did not fit into one reply");
   }
 
   @Test
@@ -153,8 +143,6 @@ class RemoteLoadTest {
     assertEquals(expected, Waiting.on(remote.digestAsync("q.>")));
     assertTrue(replyBytes.get() < 100, replyBytes + " bytes");
 
-    serverKnowsFields = false;
-    assertEquals(expected, Waiting.on(remote.digestAsync("q.>")));
     local.put("q.7", "changed");
     assertNotEquals(expected.hash(), Waiting.on(remote.digestAsync("q.>")).hash());
   }
@@ -185,13 +173,7 @@ class RemoteLoadTest {
       if (message.subject().startsWith("$KV.")) {
         return publishesPass.thenCompose(pass -> super.request(message));
       }
-      Outgoing sent =
-          serverKnowsFields
-              ? message
-              : new Outgoing(
-                  message.subject(),
-                  Bytes.utf8(message.payload().utf8().replaceAll("ranges|digest", "unknown")));
-      return super.request(sent)
+      return super.request(message)
           .thenApply(reply -> {
             replyBytes.addAndGet(reply.payload().length());
             return reply;

@@ -80,11 +80,6 @@ final class Build {
     return !COMMITS.subList(0, 7).contains(name);
   }
 
-  /** Returns this build's version of a class. */
-  Class<?> load(Class<?> current) throws ClassNotFoundException {
-    return load(current.getName());
-  }
-
   /** Returns a class by the name that it has in this build. */
   Class<?> load(String className) throws ClassNotFoundException {
     return loader.loadClass(className);

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record RestartReport(
     String node, List<String> unreachable, String refusal, Trust now, Trust next) {
-  /** Begins a refusal that is only a warning. Release 0.6.0 takes it for an error. */
+  /** Begins a refusal that is only a warning. */
   public static final String UNCHECKED = "not checked: ";
 
   /** The refusal of a node that is still reading its files. */

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * connection. Thread-safe.
  */
 public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements ForwardingLink {
-  /** A protobuf field that JRaft does not define, and that nodes of the first release ignore. */
+  /** A protobuf field that JRaft does not define. */
   private static final int FIELD = 1000;
 
   @Override

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 public record AddressSharingLink(PeerLink link, ClusterNode self, AddressBook book)
     implements ForwardingLink {
-  /** A protobuf field that JRaft does not define, and that earlier releases ignore. */
+  /** A protobuf field that JRaft does not define. */
   private static final int FIELD = 1001;
 
   @Override

@@ -8,7 +8,7 @@ import java.util.List;
 final class TermStamp {
   static final long NONE = -1;
 
-  /** A protobuf field that JRaft does not define, and that releases before 0.6.0 ignore. */
+  /** A protobuf field that JRaft does not define. */
   private static final int FIELD = 1002;
 
   private TermStamp() {}

@@ -11,7 +11,8 @@ module io.holdfast.config {
       io.holdfast.console,
       io.holdfast.spring;
   exports io.holdfast.config.internal.history to
-      io.holdfast.console;
+      io.holdfast.console,
+      io.holdfast.spring;
   exports io.holdfast.config.internal.naming to
       io.holdfast.cli,
       io.holdfast.spring;

@@ -33,8 +33,7 @@ class RunSamplesIT {
     "Rollout, 'promoted: seen by web-2, too'",
     "Meters, '0 settings; active: 2 locks, 1 leaderships'",
     "Fencing, 'final balance: 15, deposits were 10 + 5: nothing is lost'",
-    // The released name of FencedResources.
-    "Guards, refuses fencing token",
+    "FencedResources, refuses fencing token",
     "Readme, 'written: [paid]'",
     "KeyValue, orders.42 is paid",
     "Transfer, 'savings: 70'",

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecipePairsTest {
   /** The packages that take a store but are not recipes. Every other one is searched. */
   private static final String NOT_RECIPES =
-      "io\\.holdfast\\.((kv|net|raft|node|console|cli|bench|testkit|junit|spring)\\b|.*\\.internal\\b).*";
+      "io\\.holdfast\\.((kv|net|raft|node|console|cli|bench|testkit|simulation|junit|spring)\\b|.*\\.internal\\b).*";
 
   private final ThreadScheduler scheduler = ThreadScheduler.create("recipes");
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -22,9 +22,9 @@ SERVERS = [(artifact, scope) for artifact in ("kv-node", "kv-junit") for scope i
 PROJECTS = [(CLIENT,), *((CLIENT, server) for server in SERVERS), *((server, CLIENT) for server in SERVERS)]
 # Maven prefers the nearest version, so a library that moves up displaces an application's own, even from test scope.
 DEPTHS = {
-    "kv-node-test_holdfast-client-compile": {"netty-codec-http": 2, "netty-handler": 3, "protobuf-java": 3},
-    "kv-junit-test_holdfast-client-compile": {"netty-codec-http": 3, "netty-handler": 3, "protobuf-java": 4},
-    "holdfast-client-compile_kv-junit-test": {"netty-codec-http": 3, "netty-handler": 4, "protobuf-java": 4},
+    "kv-node-test_holdfast-client-compile": {"netty-codec-http": 3, "netty-handler": 3, "protobuf-java": 3},
+    "kv-junit-test_holdfast-client-compile": {"netty-codec-http": 4, "netty-handler": 4, "protobuf-java": 4},
+    "holdfast-client-compile_kv-junit-test": {"netty-codec-http": 4, "netty-handler": 4, "protobuf-java": 4},
 }
 PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0"
 os.environ.setdefault("MAVEN_OPTS", " ".join(JAVA[1:]))

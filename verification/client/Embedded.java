@@ -1,5 +1,3 @@
-package example;
-
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;

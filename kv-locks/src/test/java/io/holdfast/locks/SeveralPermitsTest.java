@@ -127,7 +127,7 @@ class SeveralPermitsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, true", "0, false", "2, true"})
+  @CsvSource({"0, true", "0, false", "2, true", "2, false"})
   void shouldFreeTheRemainingPermitsAfterOneKeyIsPurgedByHand(int permit, boolean releases) {
     Hold hold = request(alice, 3).join();
     Entry purged = held().get(permit);

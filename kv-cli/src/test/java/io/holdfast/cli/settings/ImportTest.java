@@ -119,6 +119,8 @@ class ImportTest {
   @CsvSource({
     "yaml, password: !hunter2 x",
     "yaml, password: *hunter2",
+    "yaml, password: {hunter2}",
+    "yaml, password: {hunter2 x}",
     "json, {password: hunter2}"
   })
   void shouldNotQuoteAnUnquotedPassword(String format, String text) throws IOException {

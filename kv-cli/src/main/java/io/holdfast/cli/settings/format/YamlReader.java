@@ -1,5 +1,6 @@
 package io.holdfast.cli.settings.format;
 
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.internal.TextDecoder;
 import java.util.ArrayList;
@@ -149,6 +150,10 @@ final class YamlReader {
               .formatted(key, SecretKeys.isSecret(key) ? "a tag" : "the tag " + tag.getValue()));
     }
     if (node instanceof MappingNode mapping) {
+      // An unquoted password in braces is read as a key without a value.
+      if (isBracedWord(mapping) && SecretKeys.isSecret(key)) {
+        throw settings.error(line, "'" + key + "' has a value in braces: write it in quotes");
+      }
       entries(key, mapping, depth)
           .forEach((name, occurrences) -> {
             for (NodeTuple entry : occurrences) {
@@ -174,6 +179,15 @@ final class YamlReader {
         settings.markRetyped();
       }
     }
+  }
+
+  private static boolean isBracedWord(MappingNode mapping) {
+    return mapping.getFlowStyle() == FlowStyle.FLOW
+        && mapping.getValue().stream()
+            .anyMatch(entry ->
+                entry.getValueNode() instanceof ScalarNode value
+                    && value.isPlain()
+                    && value.getValue().isEmpty());
   }
 
   /**

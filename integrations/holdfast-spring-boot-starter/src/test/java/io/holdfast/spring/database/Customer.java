@@ -12,6 +12,7 @@ import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Table;
+import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,6 +42,8 @@ abstract class Customer {
   @JoinColumn(name = "account")
   Account account;
 
+  @Transient int pointsAtLoad;
+
   int total() {
     return points + stamps + wallet.coins + profile.visits;
   }
@@ -48,6 +51,7 @@ abstract class Customer {
   @PostLoad
   void loaded() {
     Scenario.note("loaded");
+    pointsAtLoad = points;
   }
 
   @PreUpdate

@@ -106,6 +106,41 @@ class EntityTest {
     assertEquals(10, Bank.balance(name));
   }
 
+  private Customer outdatedGuest() {
+    var guest = new Customer.Guest();
+    guest.id = name;
+    METHODS.transaction(() -> entities.persist(guest));
+    entities.clear();
+    Customer loaded = entities.find(Customer.Guest.class, name);
+    Bank.SQL.update("UPDATE guest SET points = 10 WHERE id = ?", name);
+    return loaded;
+  }
+
+  private int storedPoints() {
+    return Bank.SQL.queryForObject("SELECT points FROM guest WHERE id = ?", Integer.class, name);
+  }
+
+  @Test
+  void shouldRunPostLoadOnAnUpdatedEntity() {
+    Customer guest = outdatedGuest();
+
+    METHODS.lockedTransaction(name, () -> guest.points = guest.pointsAtLoad + 1);
+
+    assertEquals(11, storedPoints());
+  }
+
+  @Test
+  void shouldRefuseAChangeIfUnsavedChangesKeepPostLoadFromRunning() {
+    Customer guest = outdatedGuest();
+    guest.wallet.coins++;
+
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.pointsAtLoad + 1));
+
+    assertEquals(10, storedPoints());
+  }
+
   @Test
   void shouldAllowReadingValuesWithoutEqualsOutsideATransaction() {
     var guest = new Customer.Guest();

@@ -36,7 +36,7 @@ public final class PipelineTransactions {
   }
 
   /** Returns null unless the pipeline has a transaction. */
-  public static @Nullable ReleasedLocks released() {
+  public static @Nullable OpenTransactions open() {
     ContextView context = SignalContext.get();
     OpenTransactions open = context == null ? null : ContextTransactions.open(context);
     if (context == null || open == null) {
@@ -44,7 +44,7 @@ public final class PipelineTransactions {
     }
     boolean any =
         !open.list().isEmpty() || context.get(TransactionContext.class).isActualTransactionActive();
-    return any ? open.released : null;
+    return any ? open : null;
   }
 
   /** Makes the transactions that can write keep a hold that is being released. */

@@ -94,7 +94,8 @@ final class ConfigProblems {
                 .withSince(
                     Collections.min(
                         hidden.stream()
-                            .map(key -> Objects.requireNonNull(stored.newest().get(key)).created())
+                            .map(key ->
+                                Objects.requireNonNull(stored.lastChanges().get(key)).created())
                             .toList())));
       }
     }

@@ -170,13 +170,11 @@ public final class ConfigWriter {
           var now = history.now();
           var then = history.at(revision);
           List<Operation> change = operations(ConfigDiff.between(now, then).only(keys));
+          List<String> order =
+              KeyOrder.toRestore(
+                  then.orderedKeys(), Snapshots.positioned(then), Snapshots.positioned(now));
           List<Operation> back =
-              KeyOrder.keep(
-                  history.live(),
-                  change,
-                  Snapshots.positioned(then).stream()
-                      .filter(key -> keys.matches(key) && then.keys().contains(key))
-                      .toList());
+              KeyOrder.keep(history.live(), change, order.stream().filter(keys::matches).toList());
           return back.isEmpty()
               ? CompletableFuture.completedFuture(now.revision())
               : write(committer, ChangeMessages.add(back, change, message), now.revision())

@@ -1,6 +1,8 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
@@ -17,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +155,45 @@ class KeyOrderTest {
     world.get(writer.rollBackAsync(first));
 
     assertEquals(RULES, order());
+  }
+
+  @Test
+  void shouldRollBackToARevisionWithoutAnOrder() {
+    long other = world.put("mail.host", "x");
+    world.put("p.a", "x");
+    world.put("p.m", "x");
+    long before = world.put("p.z", "x");
+    write(List.of("p.z", "p.a"));
+
+    world.get(writer.rollBackAsync(before));
+
+    assertEquals(List.of("p.a", "p.m", "p.z", "mail.host"), order());
+    assertEquals(other, world.get(world.bucket.getAsync("mail.host")).orElseThrow().revision());
+  }
+
+  @Test
+  void shouldPromoteAKeyThatWasOnlyWrittenAgainForItsNeighbour() {
+    write(List.of("mail.host", "mail.timeout"));
+    var rollout = Rollout.on(world.bucket);
+    world.get(rollout.stageAsync(writer.edit().put("mail.timeout", "3s"), Audience.percent(10)));
+
+    write(List.of("mail.host", "mail.from", "mail.timeout"));
+    world.get(rollout.promoteAsync());
+
+    assertEquals(Optional.of("3s"), world.get(writer.snapshotAsync()).get("mail.timeout"));
+  }
+
+  @Test
+  void shouldNotPromoteOverAChangeThatANeighbourHasWrittenAgain() {
+    write(List.of("mail.host", "mail.timeout"));
+    var rollout = Rollout.on(world.bucket);
+    world.get(rollout.stageAsync(writer.edit().put("mail.timeout", "3s"), Audience.percent(10)));
+    commit(writer.edit().put("mail.timeout", "x2"));
+
+    write(List.of("mail.host", "mail.from", "mail.timeout"));
+
+    var refusal = assertThrows(CompletionException.class, () -> world.get(rollout.promoteAsync()));
+    assertTrue(refusal.getMessage().contains("a newer change of mail.timeout"));
   }
 
   @Test

@@ -36,6 +36,25 @@ public final class KeyOrder {
         .toList();
   }
 
+  /**
+   * Returns the keys whose order a return to an earlier revision must set: those that had a
+   * position, and the sections of those that have gained one since.
+   *
+   * @param order all keys of that revision, in order
+   */
+  public static List<String> toRestore(List<String> order, List<String> then, List<String> now) {
+    Set<String> had = new HashSet<>(then);
+    Set<String> has = new HashSet<>(now);
+    Set<String> gained =
+        order.stream()
+            .filter(key -> has.contains(key) && !had.contains(key))
+            .map(key -> section(key, ""))
+            .collect(Collectors.toSet());
+    return order.stream()
+        .filter(key -> had.contains(key) || gained.contains(section(key, "")))
+        .toList();
+  }
+
   /** Returns whether {@code order} has all {@code wanted} keys, in their order. */
   public static boolean agrees(List<String> order, List<String> wanted) {
     return order.stream().filter(new HashSet<>(wanted)::contains).toList().equals(wanted);

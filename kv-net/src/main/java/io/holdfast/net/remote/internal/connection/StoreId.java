@@ -56,6 +56,17 @@ record StoreId(String cluster, String directory) {
     return !cluster.equals(other.cluster);
   }
 
+  /** Returns whether these are two stores of Holdfast, of which at least one is durable. */
+  boolean conflictsWith(StoreId other) {
+    return differsFrom(other)
+        || (isDurable() && other.isInMemory())
+        || (isInMemory() && other.isDurable());
+  }
+
+  boolean isInMemory() {
+    return isStandalone() && directory.isEmpty();
+  }
+
   /** Returns whether nothing suggests two stores. */
   boolean matches(StoreId other) {
     return cluster.equals(other.cluster) && (!isStandalone() || directory.equals(other.directory));

@@ -68,7 +68,7 @@ public final class StoreSurvey {
         settings.servers().stream()
             .filter(url -> !known.contains(url.host() + ":" + url.port()))
             .toList();
-    if (others.isEmpty() || (own.store.isKnown() && !own.store.isDurable())) {
+    if (others.isEmpty() || own.store.equals(StoreId.NATS)) {
       return CompletableFuture.completedFuture(own.store);
     }
     return new StoreSurvey(settings)
@@ -87,7 +87,10 @@ public final class StoreSurvey {
     if (conflicts.isEmpty()) {
       return all.get(0).store;
     }
-    List<Answer> ready = all.stream().filter(each -> each.ready && each.store.isDurable()).toList();
+    List<Answer> ready =
+        all.stream()
+            .filter(each -> each.ready && (each.store.isDurable() || each.store.isInMemory()))
+            .toList();
     if (!ready.isEmpty() && ready.get(0).store.isRestored() && compare(ready).isEmpty()) {
       return ready.get(0).store;
     }
@@ -137,7 +140,7 @@ public final class StoreSurvey {
 
   private static List<String> compare(List<Answer> all) {
     return all.stream()
-        .filter(one -> all.stream().anyMatch(other -> one.store().differsFrom(other.store())))
+        .filter(one -> all.stream().anyMatch(other -> one.store().conflictsWith(other.store())))
         .map(Answer::describe)
         .distinct()
         .sorted()

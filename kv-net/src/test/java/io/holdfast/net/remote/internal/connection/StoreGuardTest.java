@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.net.internal.wire.InfoReply;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
 import io.holdfast.net.remote.internal.connection.StoreSurvey.Answer;
 import java.util.List;
@@ -102,6 +103,16 @@ class StoreGuardTest {
     assertThrows(InvalidArgumentException.class, () -> choose(RESTORED, true, OWN, true));
     assertThrows(InvalidArgumentException.class, () -> choose(RESTORED, false, OWN, true));
     assertThrows(InvalidArgumentException.class, () -> choose(RESTORED, false, OWN, false));
+  }
+
+  @Test
+  void shouldRefuseUrlsThatLeadToADurableStoreAndOneInMemory() {
+    var memory = new StoreId(InfoReply.STANDALONE, "");
+
+    assertEquals(memory, choose(memory, true, memory, true));
+    assertThrows(InvalidArgumentException.class, () -> choose(memory, true, OWN, true));
+    assertThrows(InvalidArgumentException.class, () -> choose(OWN, true, memory, true));
+    assertThrows(InvalidArgumentException.class, () -> choose(RESTORED, true, memory, true));
   }
 
   private static StoreId choose(StoreId one, boolean ready, StoreId two, boolean alsoReady) {

@@ -1,6 +1,5 @@
 package io.holdfast.cli.settings.format;
 
-import org.snakeyaml.engine.v2.common.FlowStyle;
 import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.internal.TextDecoder;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;

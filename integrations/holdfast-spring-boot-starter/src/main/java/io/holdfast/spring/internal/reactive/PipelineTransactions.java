@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.reactive;
 
 import io.holdfast.locks.internal.hold.DeferredRelease;
-import io.holdfast.locks.internal.hold.ReleasedLocks;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.util.List;

@@ -31,10 +31,12 @@ final class UsageErrors implements IParameterExceptionHandler {
       CommandLine command = error.getCommandLine();
       if (unmatched.isUnknownOption()) {
         String question = suggestion(unmatched);
-        return "unknown option '"
-            + first.split("=", 2)[0]
-            + "'"
-            + (question.isEmpty() ? "; if" : question + " If")
+        String problem = "unknown option '" + first.split("=", 2)[0] + "'" + question;
+        if (command.getCommandSpec().positionalParameters().isEmpty()) {
+          return problem;
+        }
+        return problem
+            + (question.isEmpty() ? "; if" : " If")
             + " it is an argument, put '--' before the arguments";
       }
       return command.getSubcommands().isEmpty()

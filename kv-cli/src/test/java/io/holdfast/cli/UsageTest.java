@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.support.ExitCode;
@@ -287,5 +288,13 @@ class UsageTest {
 
   private String shown() {
     return out.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void shouldNotAdviseASeparatorForACommandWithoutArguments() {
+    String errors = CommandOutput.of(2, "server --listen 4222");
+
+    assertTrue(errors.contains("unknown option '--listen'"), errors);
+    assertFalse(errors.contains("'--'"), errors);
   }
 }

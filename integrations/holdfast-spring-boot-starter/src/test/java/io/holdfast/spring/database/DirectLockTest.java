@@ -99,27 +99,6 @@ class DirectLockTest {
     Applications.await("the release", () -> !isHeld(name));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void shouldLetATransactionTakeTheLockOfAnEarlierAnnotatedCall(Access access) throws Exception {
-    Mono<Void> increment = access.increment(name, 0);
-    Mono<Void> annotated =
-        access == Access.R2DBC
-            ? Access.REACTIVE.locked(name, increment)
-            : Access.blocking(work -> access.methods().locked(name, work), increment);
-    Mono<Void> stillHeld =
-        Mono.fromFuture(() -> Bank.LOCKS.holderAsync(name))
-            .doOnNext(holder -> assertTrue(holder.isPresent()))
-            .then();
-
-    access
-        .transaction(annotated.then(underLock(access, increment)).then(annotated).then(stillHeld))
-        .block();
-
-    assertEquals(3, Bank.balance(name));
-    Applications.await("the release", () -> !isHeld(name));
-  }
-
   @Test
   void shouldPassTheLockBetweenTheBranchesOfAReactiveTransaction() {
     Mono<Void> once = underLock(Access.R2DBC, Access.R2DBC.increment(name, 0));

@@ -13,9 +13,6 @@ public interface CallerTransactions {
     return null;
   }
 
-  /** Adds a lock to those {@link #released} if the transactions keep it in some other way. */
-  default void listAsReleased(String name) {}
-
   /** Adds the transactions that must end before a release as its keepers. */
   default void keep(DeferredRelease release) {}
 

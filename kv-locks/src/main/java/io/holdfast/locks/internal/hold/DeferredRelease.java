@@ -45,9 +45,7 @@ public final class DeferredRelease {
   }
 
   /** Returns the release of a lock that a transaction of the caller keeps, if there is one. */
-  public static @Nullable DeferredRelease find(
-      HoldRegistry client, String name, String exclusiveKey) {
-    transactions(client).listAsReleased(name);
+  public static @Nullable DeferredRelease find(HoldRegistry client, String exclusiveKey) {
     ReleasedLocks released = transactions(client).released();
     return released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
   }

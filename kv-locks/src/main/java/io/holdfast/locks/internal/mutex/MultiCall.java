@@ -61,7 +61,7 @@ final class MultiCall<T> {
   private List<LockKeys> retake(List<LockKeys> locks) {
     var missing = new ArrayList<LockKeys>();
     for (LockKeys keys : locks) {
-      DeferredRelease kept = DeferredRelease.find(registry, keys.name(), keys.lock());
+      DeferredRelease kept = DeferredRelease.find(registry, keys.lock());
       // One check covers all the new locks.
       if (kept != null || missing.isEmpty()) {
         DeferredRelease.transactions(registry).beforeLock(keys.name(), kept);

@@ -31,23 +31,11 @@ final class DirectLocks implements CallerTransactions {
     }
   }
 
-  private static @Nullable OpenTransactions open() {
-    OpenTransactions ofPipeline = Libraries.REACTOR ? PipelineTransactions.open() : null;
-    return ofPipeline == null ? ThreadTransaction.open() : ofPipeline;
-  }
-
   @Override
   public @Nullable ReleasedLocks released() {
-    OpenTransactions open = open();
-    return open == null ? null : open.released;
-  }
-
-  @Override
-  public void listAsReleased(String name) {
-    OpenTransactions open = ANNOTATED.get() ? null : open();
-    if (open != null) {
-      open.list().forEach(transaction -> transaction.keepAsReleased(name));
-    }
+    ReleasedLocks ofPipeline = Libraries.REACTOR ? PipelineTransactions.released() : null;
+    OpenTransactions ofThread = ThreadTransaction.open();
+    return ofPipeline != null || ofThread == null ? ofPipeline : ofThread.released;
   }
 
   @Override

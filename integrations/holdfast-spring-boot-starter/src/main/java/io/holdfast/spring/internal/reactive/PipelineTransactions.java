@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.reactive;
 
 import io.holdfast.locks.internal.hold.DeferredRelease;
+import io.holdfast.locks.internal.hold.ReleasedLocks;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.OpenTransactions;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class PipelineTransactions {
   }
 
   /** Returns null unless the pipeline has a transaction. */
-  public static @Nullable OpenTransactions open() {
+  public static @Nullable ReleasedLocks released() {
     ContextView context = SignalContext.get();
     OpenTransactions open = context == null ? null : ContextTransactions.open(context);
     if (context == null || open == null) {
@@ -43,7 +44,7 @@ public final class PipelineTransactions {
     }
     boolean any =
         !open.list().isEmpty() || context.get(TransactionContext.class).isActualTransactionActive();
-    return any ? open : null;
+    return any ? open.released : null;
   }
 
   /** Makes the transactions that can write keep a hold that is being released. */

@@ -42,7 +42,7 @@ abstract class Customer {
   @JoinColumn(name = "account")
   Account account;
 
-  @Transient int pointsAtLoad;
+  @Transient int debt;
 
   int total() {
     return points + stamps + wallet.coins + profile.visits;
@@ -51,7 +51,7 @@ abstract class Customer {
   @PostLoad
   void loaded() {
     Scenario.note("loaded");
-    pointsAtLoad = points;
+    debt = Math.max(0, -points);
   }
 
   @PreUpdate

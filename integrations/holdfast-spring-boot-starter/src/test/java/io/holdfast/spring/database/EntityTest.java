@@ -106,13 +106,13 @@ class EntityTest {
     assertEquals(10, Bank.balance(name));
   }
 
-  private Customer outdatedGuest() {
+  private Customer guestBefore(String change) {
     var guest = new Customer.Guest();
     guest.id = name;
     METHODS.transaction(() -> entities.persist(guest));
     entities.clear();
     Customer loaded = entities.find(Customer.Guest.class, name);
-    Bank.SQL.update("UPDATE guest SET points = 10 WHERE id = ?", name);
+    Bank.SQL.update("UPDATE guest SET " + change + " WHERE id = ?", name);
     return loaded;
   }
 
@@ -121,24 +121,24 @@ class EntityTest {
   }
 
   @Test
-  void shouldRunPostLoadOnAnUpdatedEntity() {
-    Customer guest = outdatedGuest();
-
-    METHODS.lockedTransaction(name, () -> guest.points = guest.pointsAtLoad + 1);
-
-    assertEquals(11, storedPoints());
-  }
-
-  @Test
-  void shouldRefuseAChangeIfUnsavedChangesKeepPostLoadFromRunning() {
-    Customer guest = outdatedGuest();
-    guest.wallet.coins++;
+  void shouldRefuseAChangeIfAValueFromPostLoadIsOutdated() {
+    Customer guest = guestBefore("points = -10");
 
     assertThrows(
         OptimisticLockingFailureException.class,
-        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.pointsAtLoad + 1));
+        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.debt + 1));
 
-    assertEquals(10, storedPoints());
+    assertEquals(-10, storedPoints());
+  }
+
+  @Test
+  void shouldAllowAChangeIfTheValuesFromPostLoadStillHold() {
+    Customer guest = guestBefore("points = 10");
+    guest.wallet.coins++;
+
+    METHODS.lockedTransaction(name, () -> guest.points += guest.debt + 1);
+
+    assertEquals(11, storedPoints());
   }
 
   @Test

@@ -130,4 +130,11 @@ class ImportTest {
     assertEquals(ExitCode.USAGE, config.run("set", "shop", "password=", "hunter2"));
     assertFalse(config.errors().contains("hunter2"), config.errors());
   }
+
+  @Test
+  void shouldImportAnEmptySecretInBraces() throws IOException {
+    config.done("import", "shop", file("yaml", "credentials: {user: app, password: }"));
+
+    assertTrue(config.done("get", "shop", "--show-secrets").contains("credentials.password"));
+  }
 }

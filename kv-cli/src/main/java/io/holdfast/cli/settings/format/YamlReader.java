@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -181,13 +180,14 @@ final class YamlReader {
     }
   }
 
+  /** Returns whether a key is followed by neither a colon nor a value. */
   private static boolean isBracedWord(MappingNode mapping) {
-    return mapping.getFlowStyle() == FlowStyle.FLOW
-        && mapping.getValue().stream()
-            .anyMatch(entry ->
-                entry.getValueNode() instanceof ScalarNode value
-                    && value.isPlain()
-                    && value.getValue().isEmpty());
+    return mapping.getValue().stream()
+        .anyMatch(entry -> end(entry.getKeyNode()) == end(entry.getValueNode()));
+  }
+
+  private static int end(Node node) {
+    return node.getEndMark().map(Mark::getIndex).orElseThrow();
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.Set;
 import io.holdfast.config.internal.history.BucketHistory;
 import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.config.internal.rollout.StagedChanges;
@@ -170,11 +173,12 @@ public final class ConfigWriter {
           var now = history.now();
           var then = history.at(revision);
           List<Operation> change = operations(ConfigDiff.between(now, then).only(keys));
-          List<String> order =
-              KeyOrder.toRestore(
-                  then.orderedKeys(), Snapshots.positioned(then), Snapshots.positioned(now));
-          List<Operation> back =
-              KeyOrder.keep(history.live(), change, order.stream().filter(keys::matches).toList());
+          Predicate<String> restored = key -> keys.matches(key) && then.keys().contains(key);
+          List<String> order = Snapshots.positioned(then).stream().filter(restored).toList();
+          Set<String> unplaced =
+              Snapshots.positioned(now).stream().filter(restored).collect(Collectors.toSet());
+          order.forEach(unplaced::remove);
+          List<Operation> back = KeyOrder.keep(history.live(), change, order, unplaced);
           return back.isEmpty()
               ? CompletableFuture.completedFuture(now.revision())
               : write(committer, ChangeMessages.add(back, change, message), now.revision())

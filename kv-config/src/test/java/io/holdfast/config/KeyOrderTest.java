@@ -159,16 +159,16 @@ class KeyOrderTest {
 
   @Test
   void shouldRollBackToARevisionWithoutAnOrder() {
-    long other = world.put("mail.host", "x");
+    write(List.of("p.y", "p.x"));
     world.put("p.a", "x");
-    world.put("p.m", "x");
+    long other = world.put("p.m", "x");
     long before = world.put("p.z", "x");
     write(List.of("p.z", "p.a"));
 
     world.get(writer.rollBackAsync(before));
 
-    assertEquals(List.of("p.a", "p.m", "p.z", "mail.host"), order());
-    assertEquals(other, world.get(world.bucket.getAsync("mail.host")).orElseThrow().revision());
+    assertEquals(List.of("p.y", "p.x", "p.a", "p.m", "p.z"), order());
+    assertEquals(other, world.get(world.bucket.getAsync("p.m")).orElseThrow().revision());
   }
 
   @Test

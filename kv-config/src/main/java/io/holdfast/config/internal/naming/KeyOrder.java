@@ -36,25 +36,6 @@ public final class KeyOrder {
         .toList();
   }
 
-  /**
-   * Returns the keys whose order a return to an earlier revision must set: those that had a
-   * position, and the sections of those that have gained one since.
-   *
-   * @param order all keys of that revision, in order
-   */
-  public static List<String> toRestore(List<String> order, List<String> then, List<String> now) {
-    Set<String> had = new HashSet<>(then);
-    Set<String> has = new HashSet<>(now);
-    Set<String> gained =
-        order.stream()
-            .filter(key -> has.contains(key) && !had.contains(key))
-            .map(key -> section(key, ""))
-            .collect(Collectors.toSet());
-    return order.stream()
-        .filter(key -> had.contains(key) || gained.contains(section(key, "")))
-        .toList();
-  }
-
   /** Returns whether {@code order} has all {@code wanted} keys, in their order. */
   public static boolean agrees(List<String> order, List<String> wanted) {
     return order.stream().filter(new HashSet<>(wanted)::contains).toList().equals(wanted);
@@ -68,6 +49,12 @@ public final class KeyOrder {
    */
   public static List<Operation> keep(
       Collection<Entry> entries, Collection<Operation> change, List<String> wanted) {
+    return keep(entries, change, wanted, Set.of());
+  }
+
+  /** Also takes their positions from the keys {@code unplaced}, which the change leaves in place. */
+  public static List<Operation> keep(
+      Collection<Entry> entries, Collection<Operation> change, List<String> wanted, Set<String> unplaced) {
     Map<String, String> headers = headers(entries);
     List<List<String>> sequences = OrderHeader.sequences(headers);
     var after = new TreeMap<String, Operation.Put>();
@@ -85,11 +72,17 @@ public final class KeyOrder {
         deleted.add(operation.key());
       }
     }
+    for (String key : unplaced) {
+      operations.putIfAbsent(key, after.remove(key));
+      headers.remove(key);
+      deleted.add(key);
+    }
 
     List<String> placed = wanted.stream().filter(after::containsKey).distinct().toList();
     List<String> affected = affected(sequences, placed, deleted);
     List<String> order = merge(affected.stream().filter(after::containsKey).toList(), placed, "");
     if (adds
+        || !unplaced.isEmpty()
         || !agrees(apply(positioned(headers), after.keySet()), order)
         || splits(sequences, headers, after.keySet())) {
       for (int i = 0; i < order.size(); i++) {

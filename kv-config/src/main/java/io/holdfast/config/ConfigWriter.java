@@ -1,8 +1,5 @@
 package io.holdfast.config;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
-import java.util.Set;
 import io.holdfast.config.internal.history.BucketHistory;
 import io.holdfast.config.internal.naming.KeyOrder;
 import io.holdfast.config.internal.rollout.StagedChanges;
@@ -21,8 +18,11 @@ import io.holdfast.kv.internal.WriteTurns;
 import io.holdfast.kv.internal.WriteTurns.Committer;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Edits, compares and rolls back the configuration in a bucket. Immutable.

@@ -52,9 +52,14 @@ public final class KeyOrder {
     return keep(entries, change, wanted, Set.of());
   }
 
-  /** Also takes their positions from the keys {@code unplaced}, which the change leaves in place. */
+  /**
+   * Also takes their positions from the keys {@code unplaced}, which the change leaves in place.
+   */
   public static List<Operation> keep(
-      Collection<Entry> entries, Collection<Operation> change, List<String> wanted, Set<String> unplaced) {
+      Collection<Entry> entries,
+      Collection<Operation> change,
+      List<String> wanted,
+      Set<String> unplaced) {
     Map<String, String> headers = headers(entries);
     List<List<String>> sequences = OrderHeader.sequences(headers);
     var after = new TreeMap<String, Operation.Put>();

@@ -135,6 +135,6 @@ class ImportTest {
   void shouldImportAnEmptySecretInBraces() throws IOException {
     config.done("import", "shop", file("yaml", "credentials: {user: app, password: }"));
 
-    assertTrue(config.done("get", "shop", "--show-secrets").contains("credentials.password"));
+    assertTrue(config.done("get", "shop").contains("credentials.password"));
   }
 }

@@ -23,6 +23,8 @@ import org.hibernate.type.SqlTypes;
 /** Has a counter in each kind of field. None of the fields' classes has {@code equals}. */
 @MappedSuperclass
 abstract class Customer {
+  static final int MAX_POINTS = 1_000_000;
+
   @Id String id;
   int points;
 
@@ -52,6 +54,7 @@ abstract class Customer {
   void loaded() {
     Scenario.note("loaded");
     debt = Math.max(0, -points);
+    points = Math.min(points, MAX_POINTS);
   }
 
   @PreUpdate

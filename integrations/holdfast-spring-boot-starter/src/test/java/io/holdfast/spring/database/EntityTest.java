@@ -132,6 +132,15 @@ class EntityTest {
   }
 
   @Test
+  void shouldKeepWhatPostLoadHasChangedInAReadOnlyEntity() {
+    Customer guest = guestBefore("points = " + (Customer.MAX_POINTS + 1));
+    entities.refresh(guest);
+    entities.unwrap(Session.class).setReadOnly(guest, true);
+
+    METHODS.lockedTransaction(name, () -> assertEquals(Customer.MAX_POINTS, guest.points));
+  }
+
+  @Test
   void shouldAllowAChangeIfTheValuesFromPostLoadStillHold() {
     Customer guest = guestBefore("points = 10");
     guest.wallet.coins++;

@@ -44,7 +44,7 @@ abstract class Customer {
   @JoinColumn(name = "account")
   Account account;
 
-  @Transient int debt;
+  @Transient int bonus;
 
   int total() {
     return points + stamps + wallet.coins + profile.visits;
@@ -53,7 +53,7 @@ abstract class Customer {
   @PostLoad
   void loaded() {
     Scenario.note("loaded");
-    debt = Math.max(0, -points);
+    bonus = points / 100;
     points = Math.min(points, MAX_POINTS);
   }
 

@@ -122,13 +122,29 @@ class EntityTest {
 
   @Test
   void shouldRefuseAChangeIfAValueFromPostLoadIsOutdated() {
-    Customer guest = guestBefore("points = -10");
+    Customer guest = guestBefore("points = 100");
 
     assertThrows(
         OptimisticLockingFailureException.class,
-        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.debt + 1));
+        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.bonus + 1));
 
-    assertEquals(-10, storedPoints());
+    assertEquals(100, storedPoints());
+  }
+
+  @Test
+  void shouldRefuseAChangeUnderALaterLockUntilTheEntityIsRefreshed() {
+    Customer guest = guestBefore("points = 100");
+    METHODS.lockedTransaction(name, () -> {});
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.lockedTransaction(name, () -> guest.points = guest.bonus + 1));
+
+    Customer again = entities.find(Customer.Guest.class, name);
+    Bank.SQL.update("UPDATE guest SET points = 2000 WHERE id = ?", name);
+    METHODS.lockedTransaction(name, () -> entities.refresh(again));
+    METHODS.lockedTransaction(name, () -> again.points = again.bonus + 1);
+
+    assertEquals(21, storedPoints());
   }
 
   @Test
@@ -145,7 +161,7 @@ class EntityTest {
     Customer guest = guestBefore("points = 10");
     guest.wallet.coins++;
 
-    METHODS.lockedTransaction(name, () -> guest.points += guest.debt + 1);
+    METHODS.lockedTransaction(name, () -> guest.points += guest.bonus + 1);
 
     assertEquals(11, storedPoints());
   }

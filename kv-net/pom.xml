@@ -57,4 +57,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- The simulations run long enough to gain from C2. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <test.jit>${test.jit.long}</test.jit>
+      </properties>
+    </profile>
+  </profiles>
 </project>

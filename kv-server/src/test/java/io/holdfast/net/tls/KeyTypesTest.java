@@ -166,9 +166,11 @@ class KeyTypesTest {
     if (!Files.exists(store)) {
       var command =
           new ArrayList<>(
-              List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                  "-J-XX:TieredStopAtLevel=1"));
+              List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+      // Only C2 has the intrinsics that find primes quickly.
+      if (!type.startsWith("RSA")) {
+        command.add("-J-XX:TieredStopAtLevel=1");
+      }
       for (String use : List.of("keyPbe", "certPbe", "mac")) {
         command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
       }
@@ -178,6 +180,9 @@ class KeyTypesTest {
           type.startsWith("secp")
               ? List.of("-keyalg", "EC", "-groupname", type.split(" ", -1)[0])
               : List.of("-keyalg", type));
+      if (type.startsWith("RSA")) {
+        command.addAll(List.of("-keysize", "2048"));
+      }
       if (type.contains(" ")) {
         command.addAll(List.of("-ext", "ku=" + type.split(" ", -1)[1]));
       }

@@ -53,6 +53,7 @@ class RunSamplesIT {
     "Config, 16 threads",
     "Settings, settings are valid again"
   })
+  @Tag("soak")
   void shouldRunEachSampleTwiceAgainstAGivenServer(String sample, String shown) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       for (int run = 0; run < 2; run++) {

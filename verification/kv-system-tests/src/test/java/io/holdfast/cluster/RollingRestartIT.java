@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Each node is stopped in turn, as for a new release, while unmodified jnats clients write. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
-@Tag("extended")
+@Tag("soak")
 class RollingRestartIT {
   private static final Logger log = LoggerFactory.getLogger(RollingRestartIT.class);
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -214,6 +214,7 @@ class RunbookIT {
   }
 
   @Test
+  @Tag("soak")
   void shouldRecoverFromDnsNodeAndQuorumFailuresWithTheSameStartCommand() throws Exception {
     register(List.of(1, 2));
     var late =
@@ -258,6 +259,7 @@ class RunbookIT {
   }
 
   @Test
+  @Tag("soak")
   void shouldKeepAStagingCopyApartAndReportTheOldMachineOfAMovedNode() throws Exception {
     startAll();
     try (var store = connect(1)) {

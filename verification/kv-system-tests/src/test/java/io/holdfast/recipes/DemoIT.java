@@ -47,6 +47,7 @@ class DemoIT {
   @Test
   @Tag("G33")
   @Timeout(value = 120, unit = TimeUnit.SECONDS)
+  @Tag("soak")
   void shouldPassEveryCheckOnAClusterWhoseLeaderIsKilledTwice() throws Exception {
     String shown = passes("demo", "--nodes", "3", "--workers", "3", "--rounds", "100");
 
@@ -66,6 +67,7 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  @Tag("soak")
   void shouldPassEveryCheckOfTheConfigDemo() throws Exception {
     String shown = passes("demo", "--config");
 
@@ -87,6 +89,7 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  @Tag("soak")
   void shouldRunNoTickTwiceWhenTheSchedulerLeaderIsKilled() throws Exception {
     String shown = passes("demo", "--scheduler");
 

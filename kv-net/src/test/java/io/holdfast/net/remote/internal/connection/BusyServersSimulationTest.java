@@ -139,6 +139,7 @@ class BusyServersSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"3400, 0", "2600, 5"})
+  @Tag("soak")
   void shouldHardlyRepeatAWriteAndStayConnectedWhileAllServersAreSlow(
       int stepsPerSecond, int percent) {
     for (long seed : Seeds.range(SEEDS).toArray()) {

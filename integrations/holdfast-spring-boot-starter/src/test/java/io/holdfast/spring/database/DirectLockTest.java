@@ -14,6 +14,8 @@ import io.holdfast.spring.Applications;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +99,43 @@ class DirectLockTest {
     access.transaction(once.then(once)).block();
     assertEquals(2, Bank.balance(name));
     Applications.await("the release", () -> !isHeld(name));
+  }
+
+  @Test
+  void shouldRefuseAnAsynchronousCallForALockThatTheThreadsTransactionKeeps() throws Exception {
+    var shared = Bank.LOCKS.readWriteLock(name);
+    Mono<Void> increment = Access.JDBC.increment(name, 0);
+    in(
+        Managers.JDBC,
+        () -> {
+          mutex.acquire(WAIT).close();
+          shared.writeLock().acquire(WAIT).close();
+          increment.block();
+
+          assertThrows(IllegalStateException.class, () -> mutex.acquireAsync(WAIT));
+          assertThrows(IllegalStateException.class, () -> shared.readLock().acquireAsync(WAIT));
+          var both = Bank.LOCKS.multiLock(name, name + "b");
+          assertThrows(IllegalStateException.class, both::tryAcquireAsync);
+        });
+    assertEquals(1, Bank.balance(name));
+    assertFalse(isHeld(name));
+  }
+
+  @Test
+  void shouldStartWorkThatWasRequestedUnderTheLockOnlyAfterTheCommit() throws Exception {
+    var seen = new AtomicReference<CompletableFuture<Integer>>();
+    in(
+        Managers.JDBC,
+        () -> {
+          try (Hold held = mutex.acquire(WAIT)) {
+            seen.set(
+                mutex.whileHeldAsync(
+                    WAIT, next -> CompletableFuture.supplyAsync(() -> Bank.balance(held.name()))));
+          }
+          assertThrows(TimeoutException.class, () -> seen.get().get(300, TimeUnit.MILLISECONDS));
+          Access.JDBC.increment(name, 0).block();
+        });
+    assertEquals(1, seen.get().get());
   }
 
   @Test

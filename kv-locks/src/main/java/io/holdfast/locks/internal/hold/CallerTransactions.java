@@ -13,6 +13,11 @@ public interface CallerTransactions {
     return null;
   }
 
+  /** Returns whether work that follows an asynchronous call would run outside the transactions. */
+  default boolean areBoundToThread() {
+    return false;
+  }
+
   /** Adds the transactions that must end before a release as its keepers. */
   default void keep(DeferredRelease release) {}
 

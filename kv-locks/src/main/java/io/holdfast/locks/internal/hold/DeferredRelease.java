@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +45,29 @@ public final class DeferredRelease {
     return client.session().options.purpose().equals(Purpose.LOCK.id()) ? installed : NONE;
   }
 
-  /** Returns the release of a lock that a transaction of the caller keeps, if there is one. */
-  public static @Nullable DeferredRelease find(HoldRegistry client, String exclusiveKey) {
+  /**
+   * Returns the release of a lock that a transaction of the caller keeps, if there is one.
+   *
+   * @throws IllegalStateException if there is one, and the call may not {@linkplain #mayRetake
+   *     retake} it
+   */
+  public static @Nullable DeferredRelease find(
+      HoldRegistry client, String exclusiveKey, Requester requester) {
     ReleasedLocks released = transactions(client).released();
-    return released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
+    DeferredRelease kept =
+        released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
+    if (kept != null && !mayRetake(client, requester)) {
+      throw new IllegalStateException(
+          ("cannot take lock '%s' asynchronously: this thread's transaction keeps it until the"
+                  + " commit. Use a blocking call, or start the work after the commit")
+              .formatted(kept.hold.name()));
+    }
+    return kept;
+  }
+
+  /** Work on another thread would not see what the caller's transaction has written. */
+  static boolean mayRetake(HoldRegistry client, Requester requester) {
+    return requester.blocks() || !transactions(client).areBoundToThread();
   }
 
   public HeldLock hold() {

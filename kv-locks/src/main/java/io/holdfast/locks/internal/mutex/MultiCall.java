@@ -43,7 +43,7 @@ final class MultiCall<T> {
       Start<T> start) {
     this.registry = registry;
     try {
-      List<LockKeys> missing = retake(locks);
+      List<LockKeys> missing = retake(locks, requester);
       this.result =
           missing.isEmpty()
               ? CompletableFuture.completedFuture(
@@ -58,10 +58,10 @@ final class MultiCall<T> {
   }
 
   /** Returns the locks that it has not taken back. */
-  private List<LockKeys> retake(List<LockKeys> locks) {
+  private List<LockKeys> retake(List<LockKeys> locks, Requester requester) {
     var missing = new ArrayList<LockKeys>();
     for (LockKeys keys : locks) {
-      DeferredRelease kept = DeferredRelease.find(registry, keys.lock());
+      DeferredRelease kept = DeferredRelease.find(registry, keys.lock(), requester);
       // One check covers all the new locks.
       if (kept != null || missing.isEmpty()) {
         DeferredRelease.transactions(registry).beforeLock(keys.name(), kept);

@@ -27,6 +27,10 @@ public record Requester(RequesterId id, String thread, String trace) {
     return new Requester(RequesterId.UNKNOWN, "", currentTrace());
   }
 
+  public boolean blocks() {
+    return !thread.isEmpty();
+  }
+
   /** Micrometer Tracing sets the first key of the logging context, and OpenTelemetry the second. */
   private static String currentTrace() {
     String trace = MDC.get("traceId");

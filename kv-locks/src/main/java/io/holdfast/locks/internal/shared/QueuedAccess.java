@@ -66,7 +66,9 @@ class QueuedAccess implements Acquirable {
 
   private Acquisition.Request request(Requester requester, Duration timeout) {
     DeferredRelease kept =
-        holders.equals(keys.readers()) ? DeferredRelease.find(registry, keys.writers()) : null;
+        holders.equals(keys.readers())
+            ? DeferredRelease.find(registry, keys.writers(), requester)
+            : null;
     if (kept != null) {
       // In the queue, a reader would wait for its own transaction, which keeps the write lock.
       return new Downgrade.Request(keys, kept.hold().keys(), kept.hold().owner(), times, requester);

@@ -38,6 +38,14 @@ final class DirectLocks implements CallerTransactions {
     return ofPipeline != null || ofThread == null ? ofPipeline : ofThread.released;
   }
 
+  /** An annotated method that is called in a transaction stays on the caller's thread. */
+  @Override
+  public boolean areBoundToThread() {
+    return !ANNOTATED.get()
+        && !ThreadTransaction.ofDatabases().isEmpty()
+        && !(Libraries.REACTOR && PipelineTransactions.released() != null);
+  }
+
   @Override
   public void keep(DeferredRelease release) {
     ThreadTransaction.keepForMessages(release);

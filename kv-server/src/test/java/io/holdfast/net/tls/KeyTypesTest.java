@@ -168,9 +168,8 @@ class KeyTypesTest {
           new ArrayList<>(
               List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
       // Only C2 has the intrinsics that find primes quickly.
-      if (!type.startsWith("RSA")) {
-        command.add("-J-XX:TieredStopAtLevel=1");
-      }
+      boolean rsa = type.startsWith("RSA");
+      command.add("-J-XX:TieredStopAtLevel=" + (rsa ? 4 : 1));
       for (String use : List.of("keyPbe", "certPbe", "mac")) {
         command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
       }
@@ -180,7 +179,7 @@ class KeyTypesTest {
           type.startsWith("secp")
               ? List.of("-keyalg", "EC", "-groupname", type.split(" ", -1)[0])
               : List.of("-keyalg", type));
-      if (type.startsWith("RSA")) {
+      if (rsa) {
         command.addAll(List.of("-keysize", "2048"));
       }
       if (type.contains(" ")) {

@@ -53,7 +53,7 @@ public final class KeyOrder {
   }
 
   /**
-   * Also takes their positions from the keys {@code unplaced}, which the change leaves in place.
+   * Like {@link #keep(Collection, Collection, List)}, but the keys {@code unplaced} lose their positions. They must exist after the change.
    */
   public static List<Operation> keep(
       Collection<Entry> entries,

@@ -23,38 +23,25 @@ class RunHistoryTest {
     return new Run(number, Cause.RERUN, tick, tick, ended, outcome, 0, token, "host", "");
   }
 
-  private static JobState state(Bucket bucket) {
-    return new JobState(
-        "bill", bucket.entriesAsync(JobState.filter("bill")).toCompletableFuture().join().items());
-  }
-
   /** An owner of release 0.12.0 leaves an interrupted attempt behind, however long it runs. */
   @Test
-  void shouldRepeatAnOldInterruptedAttemptAndTheLatestTick() {
+  void shouldRepeatAnOldInterruptedAttemptAndTheLatestTick() throws Exception {
     Instant early = Instant.parse("2027-01-01T00:00:00Z");
     Instant late = early.plusSeconds(60);
     try (var store = InMemoryStore.open()) {
-      Bucket bucket = store.createBucketAsync(BucketConfig.of("jobs")).toCompletableFuture().join();
-      bucket
-          .putAsync("job.bill.rerun.3", RunRecords.write(run(3, early, Outcome.BEGUN)))
-          .toCompletableFuture()
-          .join();
-      bucket
-          .putAsync("job.bill.run.10", RunRecords.write(run(30, late, Outcome.BEGUN)))
-          .toCompletableFuture()
-          .join();
+      Bucket bucket = store.createBucket(BucketConfig.of("jobs"));
+      bucket.put("job.bill.rerun.3", RunRecords.write(run(3, early, Outcome.BEGUN)));
+      bucket.put("job.bill.run.10", RunRecords.write(run(30, late, Outcome.BEGUN)));
 
       var repeated = new ArrayList<Instant>();
       for (int i = 0; i < 3; i++) {
-        JobState state = state(bucket);
-        state
-            .history()
-            .unfinished()
-            .ifPresent(old -> {
-              repeated.add(old.scheduled());
-              Run again = run(state.history().nextNumber(), old.scheduled(), Outcome.SUCCEEDED);
-              bucket.commitAsync(state.recordRerun(again, KEPT)).toCompletableFuture().join();
-            });
+        var state = new JobState("bill", bucket.entries(JobState.filter("bill")).items());
+        Run old = state.history().unfinished().orElse(null);
+        if (old != null) {
+          repeated.add(old.scheduled());
+          Run again = run(state.history().nextNumber(), old.scheduled(), Outcome.SUCCEEDED);
+          bucket.commit(state.recordRerun(again, KEPT));
+        }
       }
 
       assertEquals(List.of(early, late), repeated);

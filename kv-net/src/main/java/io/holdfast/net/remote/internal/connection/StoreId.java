@@ -63,6 +63,7 @@ record StoreId(String cluster, String directory) {
         || (isInMemory() && other.isDurable());
   }
 
+  /** A server in memory has no directory, and is a new store at each start. */
   boolean isInMemory() {
     return isStandalone() && directory.isEmpty();
   }
@@ -72,9 +73,8 @@ record StoreId(String cluster, String directory) {
     return cluster.equals(other.cluster) && (!isStandalone() || directory.equals(other.directory));
   }
 
-  /** A server in memory has no directory, and is a new store at each start. */
   boolean isDurableStandalone() {
-    return isStandalone() && !directory.isEmpty();
+    return isStandalone() && isDurable();
   }
 
   private boolean isStandalone() {

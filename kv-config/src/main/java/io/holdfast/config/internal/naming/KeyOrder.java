@@ -53,7 +53,8 @@ public final class KeyOrder {
   }
 
   /**
-   * Like {@link #keep(Collection, Collection, List)}, but the keys {@code unplaced} lose their positions. They must exist after the change.
+   * Like {@link #keep(Collection, Collection, List)}, but the keys {@code unplaced} lose their
+   * positions. They must exist after the change.
    */
   public static List<Operation> keep(
       Collection<Entry> entries,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.Mutex;
+import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.spring.Applications;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
@@ -119,6 +121,33 @@ class DirectLockTest {
         });
     assertEquals(1, Bank.balance(name));
     assertFalse(isHeld(name));
+  }
+
+  @Test
+  void shouldLetAsynchronousCallsOfOneTransactionFollowEachOther() {
+    in(
+        Managers.JDBC,
+        () -> {
+          MutexHandle first = mutex.acquireAsync(WAIT).join();
+          first.close();
+          try (MutexHandle second = mutex.acquireAsync(WAIT).join()) {
+            assertEquals(first.token(), second.token());
+          }
+        });
+  }
+
+  @Test
+  void shouldRefuseAnAsynchronousCallWhileTheTransactionThatKeepsTheLockIsSuspended() {
+    var outside = new TransactionTemplate(Managers.JDBC);
+    outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    in(
+        Managers.JDBC,
+        () -> {
+          mutex.acquire(WAIT).close();
+          assertThrows(
+              IllegalStateException.class,
+              () -> in(outside, () -> mutex.acquireAsync(WAIT).join()));
+        });
   }
 
   @Test

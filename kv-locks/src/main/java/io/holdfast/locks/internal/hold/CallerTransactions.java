@@ -13,9 +13,9 @@ public interface CallerTransactions {
     return null;
   }
 
-  /** Returns whether work that follows an asynchronous call would run outside the transactions. */
-  default boolean areBoundToThread() {
-    return false;
+  /** Returns the unfinished transactions whose writes only the caller's thread can see. */
+  default List<?> ofThread() {
+    return List.of();
   }
 
   /** Adds the transactions that must end before a release as its keepers. */

@@ -48,15 +48,14 @@ public final class DeferredRelease {
   /**
    * Returns the release of a lock that a transaction of the caller keeps, if there is one.
    *
-   * @throws IllegalStateException if there is one, and the call may not {@linkplain #mayRetake
-   *     retake} it
+   * @throws IllegalStateException if there is one, and it {@linkplain #excludes excludes} the call
    */
   public static @Nullable DeferredRelease find(
       HoldRegistry client, String exclusiveKey, Requester requester) {
     ReleasedLocks released = transactions(client).released();
     DeferredRelease kept =
         released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
-    if (kept != null && !mayRetake(client, requester)) {
+    if (kept != null && kept.excludes(requester, transactions(client).ofThread())) {
       throw new IllegalStateException(
           ("cannot take lock '%s' asynchronously: this thread's transaction keeps it until the"
                   + " commit. Use a blocking call, or start the work after the commit")
@@ -65,9 +64,14 @@ public final class DeferredRelease {
     return kept;
   }
 
-  /** Work on another thread would not see what the caller's transaction has written. */
-  static boolean mayRetake(HoldRegistry client, Requester requester) {
-    return requester.blocks() || !transactions(client).areBoundToThread();
+  /**
+   * Returns whether an asynchronous call must not retake the hold of a blocking one. Its work would
+   * run on another thread, and miss the writes of the transactions {@code ofThread}.
+   */
+  boolean excludes(Requester next, List<?> ofThread) {
+    return !next.blocks()
+        && hold.requester().blocks()
+        && ofThread.stream().anyMatch(this::isKeptBy);
   }
 
   public HeldLock hold() {

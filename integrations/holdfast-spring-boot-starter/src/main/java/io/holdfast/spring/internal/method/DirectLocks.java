@@ -40,10 +40,8 @@ final class DirectLocks implements CallerTransactions {
 
   /** An annotated method that is called in a transaction stays on the caller's thread. */
   @Override
-  public boolean areBoundToThread() {
-    return !ANNOTATED.get()
-        && !ThreadTransaction.ofDatabases().isEmpty()
-        && !(Libraries.REACTOR && PipelineTransactions.released() != null);
+  public List<?> ofThread() {
+    return ANNOTATED.get() ? List.of() : ThreadTransaction.unfinished();
   }
 
   @Override

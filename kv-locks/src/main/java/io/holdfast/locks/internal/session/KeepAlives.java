@@ -26,6 +26,8 @@ final class KeepAlives {
   /** Stays within the capacity that a server reserves for one client's renewals. */
   private static final int MAX_UNANSWERED = 8;
 
+  private static final int SEARCHES_PER_TTL = 100;
+
   private static final Log log = Log.of(KeepAlives.class);
 
   private final Session session;
@@ -37,10 +39,12 @@ final class KeepAlives {
   private final Set<LeaseRenewal> due = new LinkedHashSet<>();
 
   private long retryNanos;
+  private long searchedNanos;
 
   KeepAlives(Session session) {
     this.session = session;
     this.retryNanos = session.leaseClock.nanos();
+    this.searchedNanos = retryNanos;
   }
 
   /** Returns whether the store is worth a keep-alive. */
@@ -78,13 +82,23 @@ final class KeepAlives {
       due.remove(lease);
       awaited.add(lease);
     } else if (!awaited.contains(lease) && due.add(lease)) {
-      for (LeaseRenewal other : leases) {
-        if (other.isNearlyDue() && !awaited.contains(other)) {
-          due.add(other);
-        }
-      }
+      addNearlyDue(lease.ttl());
     }
     sendWaiting();
+  }
+
+  /** After a late reply, all its leases are due at once, and each would search all the others. */
+  private void addNearlyDue(Duration ttl) {
+    long now = session.leaseClock.nanos();
+    if (now - searchedNanos < ttl.toNanos() / SEARCHES_PER_TTL) {
+      return;
+    }
+    searchedNanos = now;
+    for (LeaseRenewal other : leases) {
+      if (other.isNearlyDue() && !awaited.contains(other)) {
+        due.add(other);
+      }
+    }
   }
 
   boolean isFull() {

@@ -34,24 +34,23 @@ record Footprint(long heapBytes, long meters, long threads, long descriptors) {
   private static long liveHeap(long pid) throws IOException, InterruptedException {
     // The serial collector leaves some garbage in place, except in every fourth full collection.
     Path commands = Files.createTempFile("histograms", ".txt");
+    Path output = Files.createTempFile("histograms", ".out");
     try {
       Files.writeString(commands, "GC.class_histogram\n".repeat(4));
       String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-      Process tool =
-          new ProcessBuilder(jcmd, Long.toString(pid), "-f", commands.toString())
-              .redirectErrorStream(true)
-              .start();
-      try (var output = tool.inputReader()) {
-        return output
-            .lines()
-            .filter(line -> line.startsWith("Total"))
-            .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
-            .min()
-            .orElseThrow(() -> new IOException("jcmd printed no histogram of process " + pid));
-      } finally {
-        tool.waitFor();
-      }
+      // This JVM is paused while it prints its own histogram, so it could not empty a pipe.
+      new ProcessBuilder(jcmd, Long.toString(pid), "-f", commands.toString())
+          .redirectErrorStream(true)
+          .redirectOutput(output.toFile())
+          .start()
+          .waitFor();
+      return Files.readAllLines(output).stream()
+          .filter(line -> line.startsWith("Total"))
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .min()
+          .orElseThrow(() -> new IOException("jcmd printed no histogram of process " + pid));
     } finally {
+      Files.delete(output);
       Files.delete(commands);
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.engine.command.Command;
 import io.holdfast.kv.internal.engine.store.LocalStore;
 import io.holdfast.kv.internal.engine.store.MemoryStore;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -106,6 +107,11 @@ class WrongClockTest {
       create(first.store(), "own");
       assertTrue(first.store().view().time().isBefore(Instant.now().plusSeconds(5)));
 
+      // Until each peer has answered once, the leader cannot log a bucket's own date.
+      Eventually.until(
+          TestCluster.LONG,
+          "n1 to know the formats of its peers",
+          () -> first.store().supportsFormat(Command.CreateBucketAt.FORMAT));
       error = Duration.ofMinutes(4);
       long incarnation = create(first.store(), "slightly-ahead");
 

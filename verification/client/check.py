@@ -114,8 +114,9 @@ def main(scratch):
     check_client(alone, files, scratch / "classes")
 
     password_hash = re.search(r'user: admin, password: "(\$2.*?)"', (files / "n1/users.conf").read_text())[1]
+    # Beside module-info.java, the source launcher would compile the program as that module.
     for jars in {runtime[project] if all(scope == "compile" for _, scope in project) else test[project] for project in PROJECTS[1:]}:
-        run(*JAVA, "-cp", ":".join(jars), SOURCES / "Embedded.java", files, host, password_hash)
+        run(*JAVA, "-cp", ":".join(jars), SOURCES / "embedded/Embedded.java", files, host, password_hash)
     print(f"holdfast-client works, with {len(alone)} jars of {sum(map(os.path.getsize, alone)) / 1e6:.1f} MB")
 
 

@@ -150,7 +150,10 @@ final class Dialer<C extends ServerConnection> {
       current.stream()
           .filter(link -> link.dialsWithoutNeed() && isLoggingIn(link))
           .filter(link -> link.sinceChange().compareTo(limit) >= 0)
-          .forEach(Link::cancelAttempt);
+          .forEach(link -> {
+            link.cancelAttempt();
+            link.forgetFailures(); // Its server has greeted, so it needs no backoff.
+          });
     }
     Duration first = connected ? interval : context.options().firstBackoff();
     Duration longest = connected ? LONGEST_PAUSE_WHILE_CONNECTED : longestPause(waiting);

@@ -134,7 +134,8 @@ final class Dialer<C extends ServerConnection> {
       book.refresh(Duration.ZERO);
       // Not the link that has just closed, whose server may close each connection at once.
       links.stream()
-          .filter(link -> link.sinceChange().compareTo(FailoverTiming.DEFAULT) >= 0)
+          .filter(link ->
+              !link.wasNeeded() || link.sinceChange().compareTo(FailoverTiming.DEFAULT) >= 0)
           .forEach(Link::forgetFailures);
     }
     wasConnected = connected;

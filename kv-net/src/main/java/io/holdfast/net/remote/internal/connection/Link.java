@@ -156,6 +156,11 @@ final class Link<C extends ServerConnection> {
     return context.now() - avoidedUntilNanos < 0;
   }
 
+  /** Returns whether the latest attempt began while no other link served. */
+  boolean wasNeeded() {
+    return needed;
+  }
+
   /** Returns whether there is an attempt that began while another link served. */
   boolean dialsWithoutNeed() {
     return attempt != null && !needed;

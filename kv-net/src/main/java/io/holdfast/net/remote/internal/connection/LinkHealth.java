@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.kv.internal.Durations;
 import io.holdfast.kv.internal.text.DurationText;
 import io.holdfast.net.remote.internal.connection.LinkState.Role;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
@@ -113,8 +114,10 @@ final class LinkHealth {
       askEvery(asking ? idle : Duration.ZERO, spare, false);
     } else if (!last.ready()) {
       askEvery(idle, spare, false);
-    } else if (context.hasPassed(idle, heardNanos)) {
+    } else if (!pinging && context.hasPassed(idle, heardNanos)) {
       ping();
+      // Like a call, it is overdue only after a while. Otherwise a brief pause ends the link.
+      quietNanos += FailoverTiming.overdueAfter(FailoverTiming.DEFAULT, Duration.ZERO).toNanos();
     }
   }
 
@@ -126,6 +129,8 @@ final class LinkHealth {
       connection
           .ping()
           .whenComplete((pong, failure) -> context.onEvent(() -> ponged(failure == null)));
+    } else if (quietNanos - context.now() > 0) {
+      quietNanos = context.now();
     }
   }
 
@@ -210,7 +215,7 @@ final class LinkHealth {
       heardNanos = context.now();
       quietNanos = heardNanos;
     }
-    return pinging ? context.since(quietNanos) : Duration.ZERO;
+    return pinging ? Durations.max(context.since(quietNanos), Duration.ZERO) : Duration.ZERO;
   }
 
   LinkState state(String id, boolean avoided) {

@@ -151,6 +151,30 @@ class DirectLockTest {
   }
 
   @Test
+  void shouldStartWorkOnlyAfterTheCommitOfATransactionThatBeganAfterTheRequest() throws Exception {
+    var inner = new TransactionTemplate(Managers.JDBC);
+    inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    var seen = new AtomicReference<CompletableFuture<Integer>>();
+    in(
+        Managers.JDBC,
+        () -> {
+          Hold held = mutex.acquire(WAIT);
+          seen.set(
+              mutex.whileHeldAsync(
+                  WAIT, _ -> CompletableFuture.supplyAsync(() -> Bank.balance(name))));
+          in(
+              inner,
+              () -> {
+                try (held) {
+                  Access.JDBC.increment(name, 0).block();
+                }
+                Thread.sleep(500);
+              });
+        });
+    assertEquals(1, seen.get().get());
+  }
+
+  @Test
   void shouldStartWorkThatWasRequestedUnderTheLockOnlyAfterTheCommit() throws Exception {
     var seen = new AtomicReference<CompletableFuture<Integer>>();
     in(

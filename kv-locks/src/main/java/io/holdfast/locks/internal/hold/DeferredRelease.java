@@ -48,14 +48,17 @@ public final class DeferredRelease {
   /**
    * Returns the release of a lock that a transaction of the caller keeps, if there is one.
    *
-   * @throws IllegalStateException if there is one, and it {@linkplain #excludes excludes} the call
+   * @throws IllegalStateException if a transaction of this thread keeps it, and it {@linkplain
+   *     #excludes excludes} the call
    */
   public static @Nullable DeferredRelease find(
       HoldRegistry client, String exclusiveKey, Requester requester) {
     ReleasedLocks released = transactions(client).released();
     DeferredRelease kept =
         released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
-    if (kept != null && kept.excludes(requester, transactions(client).ofThread())) {
+    if (kept != null
+        && kept.excludes(requester)
+        && transactions(client).ofThread().stream().anyMatch(kept::isKeptBy)) {
       throw new IllegalStateException(
           ("cannot take lock '%s' asynchronously: this thread's transaction keeps it until the"
                   + " commit. Use a blocking call, or start the work after the commit")
@@ -66,12 +69,10 @@ public final class DeferredRelease {
 
   /**
    * Returns whether an asynchronous call must not retake the hold of a blocking one. Its work would
-   * run on another thread, and miss the writes of the transactions {@code ofThread}.
+   * run on another thread, and miss the keepers' writes.
    */
-  boolean excludes(Requester next, List<?> ofThread) {
-    return !next.blocks()
-        && hold.requester().blocks()
-        && ofThread.stream().anyMatch(this::isKeptBy);
+  boolean excludes(Requester next) {
+    return !next.blocks() && hold.requester().blocks();
   }
 
   public HeldLock hold() {

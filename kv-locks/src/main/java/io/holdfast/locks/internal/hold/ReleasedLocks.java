@@ -52,10 +52,10 @@ public final class ReleasedLocks {
     }
   }
 
+  /** Offers the lock to each waiter in turn, because an earlier one may be excluded. */
   private void wake(Key key) {
     waiters.stream()
         .filter(waiter -> waiter.key.equals(key) && !waiter.call.isDone())
-        .findFirst()
-        .ifPresent(waiter -> waiter.retake.run());
+        .forEach(waiter -> waiter.retake.run());
   }
 }

@@ -132,7 +132,8 @@ final class Dialer<C extends ServerConnection> {
     boolean connected = open().findAny().isPresent();
     if (context.hasPassed(NEW_INCIDENT_AFTER, neededNanos) || (wasConnected && !connected)) {
       book.refresh(Duration.ZERO);
-      // Not the link that has just closed, whose server may close each connection at once.
+      // Not a needed link that has just closed, whose server may close each connection at once.
+      // A server that has refused a spare may still accept a needed link.
       links.stream()
           .filter(link ->
               !link.wasNeeded() || link.sinceChange().compareTo(FailoverTiming.DEFAULT) >= 0)

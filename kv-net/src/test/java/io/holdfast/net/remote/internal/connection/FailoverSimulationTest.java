@@ -180,20 +180,39 @@ class FailoverSimulationTest {
         Kind.CURRENT,
         "n1",
         world -> {
-          world.servers.set("n2", State.DOWN);
-          world.scheduler.advance(ofMillis(100));
-          world.servers.loginTime = ofMillis(200);
-          world.servers.set("n2", State.HEALTHY);
-          assertTrue(
-              world.scheduler.runUntil(
-                  () -> world.loggedIn().contains("n2"), Duration.ofMinutes(1)));
-
-          world.servers.forgetConnections();
-          world.servers.set("n1", State.HUNG);
-          world.servers.set("n3", State.HUNG);
-
+          dropTheLoginOfASpare(world);
           assertWithin(ofMillis(2500), world.write());
         });
+  }
+
+  @Test
+  void shouldRedialAtOnceWhereItHasCancelledTheLoginOfASpare() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        servers -> servers.setNodes(2),
+        world -> {
+          dropTheLoginOfASpare(world);
+          Connection login = world.servers.connections.getLast();
+          world.servers.set("n1", State.DOWN);
+          var _ = world.client.requester.send(FailoverWorld.write(Call.Lane.NORMAL));
+          assertTrue(world.scheduler.runUntil(login::isClosed, RESUMPTION));
+          assertTrue(world.scheduler.runUntil(() -> world.loggedIn().contains("n2"), ofMillis(45)));
+        });
+  }
+
+  /** Leaves only n2 working. */
+  private static void dropTheLoginOfASpare(FailoverWorld world) {
+    world.servers.set("n2", State.DOWN);
+    world.scheduler.advance(ofMillis(100));
+    world.servers.loginTime = ofMillis(200);
+    world.servers.set("n2", State.HEALTHY);
+    assertTrue(
+        world.scheduler.runUntil(() -> world.loggedIn().contains("n2"), Duration.ofMinutes(1)));
+
+    world.servers.forgetConnections();
+    world.servers.set("n1", State.HUNG);
+    world.servers.set("n3", State.HUNG);
   }
 
   @ParameterizedTest

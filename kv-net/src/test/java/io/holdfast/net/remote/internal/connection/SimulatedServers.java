@@ -207,6 +207,8 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     /** What the client has last declared. */
     boolean spare;
 
+    boolean openedAsSpare;
+    boolean pinged;
     Runnable drain = () -> {};
 
     private final Endpoint endpoint;
@@ -280,6 +282,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
       onClosed = events::closed;
       onAdvertised = events::advertised;
       drain = events::draining;
+      openedAsSpare = asSpare;
       return work(1)
           .thenApply(this::reply)
           .thenCompose(greeted -> when(loginTime, () -> true))
@@ -323,6 +326,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     @Override
     public CompletionStage<?> ping() {
       pings++;
+      pinged = true;
       return work(1);
     }
 

@@ -55,6 +55,20 @@ class SlowServerSimulationTest {
   }
 
   @Test
+  void shouldStayDuringABriefPauseThatBeginsWithAnIdlePing() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        world -> {
+          world.current().pinged = false;
+          assertTrue(world.scheduler.runUntil(() -> world.current().pinged, ofSeconds(30)));
+          pause(world, ofMillis(1400));
+          assertWithin(RESUMPTION, world.renew(LEASE));
+          assertEquals(0, world.client.moves);
+        });
+  }
+
+  @Test
   void shouldStayWhileALargeWriteIsSlow() {
     simulate(
         Kind.CURRENT,

@@ -89,8 +89,36 @@ class SpareLinksSimulationTest {
           world.scheduler.advance(ofSeconds(60));
           assertTrue(world.connectionsDuring(() -> world.scheduler.advance(ofSeconds(60))) <= 8);
           world.servers.set("n1", fault);
-          long made = world.connectionsDuring(() -> assertWithin(ofMillis(millis), world.write()));
+          int before = world.servers.connections.size();
+          assertWithin(ofMillis(millis), world.write());
+          // The routine attempts at spares, which are limited above, may fall into any period.
+          long made =
+              world.servers.connections.stream()
+                  .skip(before)
+                  .filter(each -> each.accepted && !each.openedAsSpare)
+                  .count();
           assertTrue(made <= 2, made + " connections");
+        });
+  }
+
+  @Test
+  void shouldFailOverAtOnceToANodeThatHasJustRefusedASpare() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        servers -> {
+          servers.setNodes(2);
+          servers.refusesSpares = true;
+        },
+        world -> {
+          world.scheduler.advance(ofMinutes(2));
+          List<Connection> all = world.servers.connections;
+          int before = all.size();
+          assertTrue(
+              world.scheduler.runUntil(
+                  () -> all.size() > before && all.getLast().isClosed(), ofMinutes(1)));
+          world.servers.set("n1", State.DOWN);
+          assertWithin(ofMillis(300), world.write());
         });
   }
 

@@ -81,8 +81,11 @@ final class LinkChoice {
     if (own.waiting().compareTo(patience) >= 0) {
       return best(others, servedEarlier, Reason.UNREADY);
     }
+    // A follower would only forward the writes to the leader that has stalled.
+    Predicate<LinkState> independent =
+        other -> own.role() != LinkState.Role.LEADER || other.role() != LinkState.Role.FOLLOWER;
     return stalled && own.waiting().isZero()
-        ? best(others, servedEarlier, Reason.STALLED)
+        ? best(others, servedEarlier.and(independent), Reason.STALLED)
         : Optional.empty();
   }
 

@@ -50,7 +50,6 @@ class FailoverSimulationTest {
     "3, DOWN, 1350",
     "3, HUNG, 1650",
     "3, ISOLATED, 1900",
-    "3, STUCK, 1900",
     "5, DOWN, 1350",
     "5, HUNG, 1650",
     "5, ISOLATED, 1900"

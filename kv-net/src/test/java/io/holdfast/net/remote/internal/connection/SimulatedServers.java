@@ -204,6 +204,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     /** Whether the client's side has failed without notice. */
     boolean broken;
 
+    /** Whether the network drops this connection's packets. */
+    boolean forgotten;
+
     /** What the client has last declared. */
     boolean spare;
 
@@ -215,7 +218,6 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     private final List<CompletableFuture<Boolean>> unanswered = new ArrayList<>();
     private Runnable onClosed = () -> {};
     private Runnable onAdvertised = () -> {};
-    private boolean forgotten;
     private boolean closed;
     private long replies;
 

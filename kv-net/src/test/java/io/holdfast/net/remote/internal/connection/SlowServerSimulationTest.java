@@ -68,6 +68,33 @@ class SlowServerSimulationTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"CURRENT", "RELEASE_0_12"})
+  void shouldNotLeaveAStalledLeaderForItsFollowers(Kind kind) {
+    simulate(
+        kind,
+        "n1",
+        servers -> servers.leader = "n1",
+        world -> {
+          world.servers.writeTime = ofSeconds(4);
+          assertWithin(ofMillis(4100), world.write());
+          assertEquals(0, world.client.moves);
+          assertEquals(1, world.servers.writes);
+        });
+  }
+
+  @Test
+  void shouldLeaveAStalledFollower() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        servers -> servers.leader = "n2",
+        world -> {
+          world.servers.set("n1", State.STUCK);
+          assertWithin(ofMillis(1900), world.write());
+        });
+  }
+
   @Test
   void shouldStayWhileALargeWriteIsSlow() {
     simulate(
@@ -214,11 +241,10 @@ class SlowServerSimulationTest {
         "n1 n2 n3",
         servers -> servers.leader = "n1",
         world -> {
-          world.servers.set("n1", State.STUCK);
+          world.current().forgotten = true;
           assertWithin(RESUMPTION, world.renew(LEASE));
           world.scheduler.advance(ofSeconds(40));
           assertNotEquals("n1", world.current().host);
-          world.servers.set("n1", State.HEALTHY);
           world.scheduler.advance(ofSeconds(30));
           assertEquals("n1", world.current().host);
         });

@@ -192,6 +192,19 @@ class DirectLockTest {
   }
 
   @Test
+  void shouldPassTheLockFromABlockingCallToAWaitingOneInAReactiveTransaction() {
+    Mono<Void> both =
+        Mono.fromCallable(() -> mutex.acquire(WAIT))
+            .subscribeOn(Schedulers.boundedElastic())
+            .flatMap(first ->
+                Mono.when(
+                    underLock(Access.R2DBC, Access.R2DBC.increment(name, 0)),
+                    Mono.fromRunnable(first::close)));
+    Access.R2DBC.transaction(both).block();
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
   void shouldPassTheLockBetweenTheBranchesOfAReactiveTransaction() {
     Mono<Void> once = underLock(Access.R2DBC, Access.R2DBC.increment(name, 0));
     // All branches ask before one uses the database, after which MySQL's snapshot is refused.

@@ -33,9 +33,18 @@ final class DirectLocks implements CallerTransactions {
 
   @Override
   public @Nullable ReleasedLocks released() {
-    ReleasedLocks ofPipeline = Libraries.REACTOR ? PipelineTransactions.released() : null;
+    ReleasedLocks ofPipeline = ofPipeline();
     OpenTransactions ofThread = ThreadTransaction.open();
     return ofPipeline != null || ofThread == null ? ofPipeline : ofThread.released;
+  }
+
+  private static @Nullable ReleasedLocks ofPipeline() {
+    return Libraries.REACTOR ? PipelineTransactions.released() : null;
+  }
+
+  @Override
+  public boolean isThreadBound() {
+    return !ANNOTATED.get() && ofPipeline() == null;
   }
 
   /** An annotated method that is called in a transaction stays on the caller's thread. */

@@ -81,9 +81,11 @@ final class LinkChoice {
     if (own.waiting().compareTo(patience) >= 0) {
       return best(others, servedEarlier, Reason.UNREADY);
     }
-    // A follower would only forward the writes to the leader that has stalled.
+    // If requests do reach the leader, a follower would only forward them to the same place.
+    boolean reachesLeader =
+        own.role() == LinkState.Role.LEADER && own.sinceAnswer().compareTo(patience) < 0;
     Predicate<LinkState> independent =
-        other -> own.role() != LinkState.Role.LEADER || other.role() != LinkState.Role.FOLLOWER;
+        other -> !reachesLeader || other.role() != LinkState.Role.FOLLOWER;
     return stalled && own.waiting().isZero()
         ? best(others, servedEarlier.and(independent), Reason.STALLED)
         : Optional.empty();

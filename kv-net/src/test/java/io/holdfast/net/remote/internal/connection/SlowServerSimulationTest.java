@@ -84,6 +84,19 @@ class SlowServerSimulationTest {
   }
 
   @Test
+  void shouldLeaveALeaderThatStillSendsButReceivesNoRequest() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        servers -> servers.leader = "n1",
+        world -> {
+          world.current().forgotten = true;
+          world.current().streaming = true;
+          assertWithin(ofMillis(1900), world.renew(LEASE));
+        });
+  }
+
+  @Test
   void shouldLeaveAStalledFollower() {
     simulate(
         Kind.CURRENT,

@@ -168,7 +168,8 @@ class DirectLockTest {
                 try (held) {
                   Access.JDBC.increment(name, 0).block();
                 }
-                Thread.sleep(500);
+                assertThrows(
+                    TimeoutException.class, () -> seen.get().get(500, TimeUnit.MILLISECONDS));
               });
         });
     assertEquals(1, seen.get().get());

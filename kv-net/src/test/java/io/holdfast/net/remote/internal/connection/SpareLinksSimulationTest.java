@@ -90,14 +90,16 @@ class SpareLinksSimulationTest {
           assertTrue(world.connectionsDuring(() -> world.scheduler.advance(ofSeconds(60))) <= 8);
           world.servers.set("n1", fault);
           int before = world.servers.connections.size();
-          assertWithin(ofMillis(millis), world.write());
-          // The routine attempts at spares, which are limited above, may fall into any period.
-          long made =
+          long made = world.connectionsDuring(() -> assertWithin(ofMillis(millis), world.write()));
+          // One routine attempt at each spare may fall into any period.
+          long routine =
               world.servers.connections.stream()
                   .skip(before)
-                  .filter(each -> each.accepted && !each.openedAsSpare)
+                  .filter(each -> each.accepted && each.openedAsSpare)
+                  .map(each -> each.host)
+                  .distinct()
                   .count();
-          assertTrue(made <= 2, made + " connections");
+          assertTrue(made - routine <= 2, made + " connections");
         });
   }
 

@@ -32,7 +32,7 @@ final class BlockedRead {
       Injected reads;
       try {
         TimeUnit.MILLISECONDS.sleep(500 + random.nextInt(3_000));
-        reads = DiskFaults.delay(cluster, leader, "pread64", Duration.ofMinutes(1));
+        reads = DiskFaults.blockedReads(cluster, leader);
       } finally {
         lag.heal();
       }

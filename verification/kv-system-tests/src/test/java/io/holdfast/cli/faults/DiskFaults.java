@@ -5,14 +5,17 @@ import io.holdfast.cli.faults.Fault.VoidException;
 import io.holdfast.support.ServerProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Faults of a node's disk and files. Stateless. */
 final class DiskFaults {
@@ -29,7 +32,16 @@ final class DiskFaults {
   /** Each of these system calls takes {@code time} longer, or until the fault is healed. */
   static Injected delay(FaultCluster cluster, int node, String calls, Duration time)
       throws IOException, InterruptedException, VoidException {
-    return traced(cluster, node, calls, "delay_enter=" + time.toMillis() * 1000);
+    return traced(cluster, node, calls, "delay_enter=" + time.toMillis() * 1000, List.of());
+  }
+
+  /**
+   * Blocks reads of the files that the node has now. The JVM loads the JDK's classes with the same
+   * system call, and no program can notice or avoid a wait there.
+   */
+  static Injected blockedReads(FaultCluster cluster, int node)
+      throws IOException, InterruptedException, VoidException {
+    return traced(cluster, node, "pread64", "delay_enter=60s", files(cluster.data(node)));
   }
 
   /** Each sync takes 200 ms. */
@@ -56,7 +68,7 @@ final class DiskFaults {
 
   static Injected failedSync(FaultCluster cluster, int node)
       throws IOException, InterruptedException, VoidException {
-    Injected tracer = traced(cluster, node, SYNCS, "error=EIO:when=1");
+    Injected tracer = traced(cluster, node, SYNCS, "error=EIO:when=1", List.of());
     boolean ended = cluster.node(node).endsWithin(Duration.ofSeconds(10));
     tracer.heal();
     // The failed call may have been the last before the tracer detached.
@@ -71,21 +83,16 @@ final class DiskFaults {
     return () -> cluster.start(node);
   }
 
-  private static Injected traced(FaultCluster cluster, int node, String calls, String what)
+  /** Alters {@code calls} on the files {@code only}, or on all files if that list is empty. */
+  private static Injected traced(
+      FaultCluster cluster, int node, String calls, String what, List<Path> only)
       throws IOException, InterruptedException, VoidException {
+    var command = new ArrayList<>(List.of("strace", "-f", "-qq", "-o", "/dev/null"));
+    command.addAll(List.of("-e", "trace=" + calls, "-e", "inject=" + calls + ":" + what));
+    only.forEach(file -> command.addAll(List.of("-P", file.toString())));
+    command.addAll(List.of("-p", Long.toString(cluster.node(node).pid())));
     Process tracer =
-        new ProcessBuilder(
-                "strace",
-                "-f",
-                "-qq",
-                "-o",
-                "/dev/null",
-                "-e",
-                "trace=" + calls,
-                "-e",
-                "inject=" + calls + ":" + what,
-                "-p",
-                Long.toString(cluster.node(node).pid()))
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
@@ -131,10 +138,7 @@ final class DiskFaults {
   private static Injected damage(FaultCluster cluster, int node, Random random, Damage damage)
       throws IOException, InterruptedException {
     cluster.node(node).kill();
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(cluster.data(node))) {
-      files = all.filter(Files::isRegularFile).filter(file -> size(file) > 0).sorted().toList();
-    }
+    List<Path> files = files(cluster.data(node));
     Path file = files.get(random.nextInt(files.size()));
     try (var content = new RandomAccessFile(file.toFile(), "rw")) {
       damage.at(content, (long) (random.nextDouble() * content.length()));
@@ -155,12 +159,26 @@ final class DiskFaults {
     }
   }
 
-  private static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException gone) {
-      return 0;
-    }
+  /** Returns the files that have content. A running node may delete some during the walk. */
+  private static List<Path> files(Path directory) throws IOException {
+    var found = new ArrayList<Path>();
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (attributes.isRegularFile() && attributes.size() > 0) {
+              found.add(file);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException gone) {
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found.stream().sorted().toList();
   }
 
   static Injected wipe(FaultCluster cluster, int node) throws InterruptedException {

@@ -193,6 +193,54 @@ class DirectLockTest {
   }
 
   @Test
+  void shouldStartAnAnnotatedMonoThatWasSubscribedUnderTheLockOnlyAfterTheCommit()
+      throws Exception {
+    var seen = new AtomicReference<CompletableFuture<Integer>>();
+    in(
+        Managers.JDBC,
+        () -> {
+          try (Hold held = mutex.acquire(WAIT)) {
+            Access.JDBC.increment(name, 0).block();
+            seen.set(Access.REACTIVE.locked(held.name(), Access.R2DBC.read(name)).toFuture());
+          }
+          assertThrows(TimeoutException.class, () -> seen.get().get(500, TimeUnit.MILLISECONDS));
+        });
+    assertEquals(1, seen.get().get());
+  }
+
+  @Test
+  void shouldRefuseAnAnnotatedMonoWhileTheTransactionOfItsThreadKeepsTheLock() {
+    in(
+        Managers.JDBC,
+        () -> {
+          underLock(Access.JDBC, Access.JDBC.increment(name, 0)).block();
+          Mono<Integer> read = Access.REACTIVE.locked(name, Access.R2DBC.read(name));
+          var refused = assertThrows(IllegalStateException.class, read::block);
+          assertTrue(refused.getMessage().contains("after the commit"), refused.getMessage());
+        });
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldNotPassTheLockToAWaitingBranchWhileAJdbcTransactionKeepsIt() {
+    Mono<Void> both =
+        Mono.fromCallable(() -> mutex.acquire(WAIT))
+            .subscribeOn(Schedulers.boundedElastic())
+            .flatMap(first -> {
+              CompletableFuture<MutexHandle> waiting = mutex.acquireAsync(WAIT);
+              return Mono.<Void>fromRunnable(() ->
+                      in(
+                          Managers.JDBC,
+                          () -> {
+                            first.close();
+                            assertTrue(waiting.cancel(false), "the branch has the lock");
+                          }))
+                  .subscribeOn(Schedulers.boundedElastic());
+            });
+    Access.R2DBC.transaction(both).block();
+  }
+
+  @Test
   void shouldPassTheLockFromABlockingCallToAWaitingOneInAReactiveTransaction() {
     Mono<Void> both =
         Mono.fromCallable(() -> mutex.acquire(WAIT))

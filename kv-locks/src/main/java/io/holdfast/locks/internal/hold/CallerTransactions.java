@@ -18,11 +18,6 @@ public interface CallerTransactions {
     return List.of();
   }
 
-  /** Returns whether asynchronous work is outside the caller's transactions, even later ones. */
-  default boolean isThreadBound() {
-    return true;
-  }
-
   /** Adds the transactions that must end before a release as its keepers. */
   default void keep(DeferredRelease release) {}
 

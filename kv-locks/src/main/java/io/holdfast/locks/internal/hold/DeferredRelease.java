@@ -27,6 +27,9 @@ public final class DeferredRelease {
   /** Whether the holder has released the hold, so that only the keepers need it. */
   private boolean pending;
 
+  /** Whether a transaction that is bound to a thread has become a keeper. */
+  private volatile boolean keptByThread;
+
   private volatile boolean committed;
   private volatile boolean abandoned;
 
@@ -56,9 +59,7 @@ public final class DeferredRelease {
     ReleasedLocks released = transactions(client).released();
     DeferredRelease kept =
         released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
-    if (kept != null
-        && kept.excludes(requester)
-        && transactions(client).ofThread().stream().anyMatch(kept::isKeptBy)) {
+    if (kept != null && kept.excludes(requester) && kept.isKeptByThisThread()) {
       throw new IllegalStateException(
           ("cannot take lock '%s' asynchronously: this thread's transaction keeps it until the"
                   + " commit. Use a blocking call, or start the work after the commit")
@@ -73,6 +74,15 @@ public final class DeferredRelease {
    */
   boolean excludes(Requester next) {
     return !next.blocks() && hold.requester().blocks();
+  }
+
+  /** A reactive transaction lets a waiting branch see its writes, but that of a thread does not. */
+  boolean excludesWaiting(Requester waiting) {
+    return keptByThread && excludes(waiting);
+  }
+
+  private boolean isKeptByThisThread() {
+    return transactions(client).ofThread().stream().anyMatch(this::isKeptBy);
   }
 
   public HeldLock hold() {
@@ -113,6 +123,9 @@ public final class DeferredRelease {
     boolean open = !abandoned && !isPending() && !hold.wasReleased();
     if (open && transactions != NONE && key() != null) {
       transactions.keep(this);
+      if (isKeptByThisThread()) {
+        keptByThread = true;
+      }
     }
   }
 

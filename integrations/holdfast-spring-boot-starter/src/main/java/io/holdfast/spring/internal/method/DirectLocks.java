@@ -33,24 +33,14 @@ final class DirectLocks implements CallerTransactions {
 
   @Override
   public @Nullable ReleasedLocks released() {
-    ReleasedLocks ofPipeline = ofPipeline();
+    ReleasedLocks ofPipeline = Libraries.REACTOR ? PipelineTransactions.released() : null;
     OpenTransactions ofThread = ThreadTransaction.open();
     return ofPipeline != null || ofThread == null ? ofPipeline : ofThread.released;
   }
 
-  private static @Nullable ReleasedLocks ofPipeline() {
-    return Libraries.REACTOR ? PipelineTransactions.released() : null;
-  }
-
-  @Override
-  public boolean isThreadBound() {
-    return !ANNOTATED.get() && ofPipeline() == null;
-  }
-
-  /** An annotated method that is called in a transaction stays on the caller's thread. */
   @Override
   public List<?> ofThread() {
-    return ANNOTATED.get() ? List.of() : ThreadTransaction.unfinished();
+    return ThreadTransaction.unfinished();
   }
 
   @Override

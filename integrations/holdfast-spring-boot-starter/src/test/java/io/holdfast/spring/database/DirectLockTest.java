@@ -222,22 +222,29 @@ class DirectLockTest {
   }
 
   @Test
-  void shouldNotPassTheLockToAWaitingBranchWhileAJdbcTransactionKeepsIt() {
+  void shouldPassTheLockToAWaitingBranchOnlyAfterAnInnerJdbcTransactionHasEnded() {
     Mono<Void> both =
         Mono.fromCallable(() -> mutex.acquire(WAIT))
             .subscribeOn(Schedulers.boundedElastic())
             .flatMap(first -> {
               CompletableFuture<MutexHandle> waiting = mutex.acquireAsync(WAIT);
-              return Mono.<Void>fromRunnable(() ->
-                      in(
-                          Managers.JDBC,
-                          () -> {
-                            first.close();
-                            assertTrue(waiting.cancel(false), "the branch has the lock");
-                          }))
-                  .subscribeOn(Schedulers.boundedElastic());
+              return Mono.fromRunnable(() -> releaseInJdbcTransaction(first, waiting))
+                  .subscribeOn(Schedulers.boundedElastic())
+                  .then(Mono.fromFuture(waiting))
+                  .doOnNext(next -> assertEquals(first.token(), next.token()))
+                  .flatMap(next -> Mono.fromFuture(next.releaseAsync()))
+                  .then();
             });
     Access.R2DBC.transaction(both).block();
+  }
+
+  private static void releaseInJdbcTransaction(Hold held, CompletableFuture<?> waiting) {
+    in(
+        Managers.JDBC,
+        () -> {
+          held.close();
+          assertThrows(TimeoutException.class, () -> waiting.get(500, TimeUnit.MILLISECONDS));
+        });
   }
 
   @Test

@@ -27,8 +27,8 @@ public final class DeferredRelease {
   /** Whether the holder has released the hold, so that only the keepers need it. */
   private boolean pending;
 
-  /** Whether a transaction that is bound to a thread has become a keeper. */
-  private volatile boolean keptByThread;
+  /** The keepers that are bound to a thread. */
+  private final List<Object> ofThreads = new ArrayList<>(0);
 
   private volatile boolean committed;
   private volatile boolean abandoned;
@@ -77,8 +77,8 @@ public final class DeferredRelease {
   }
 
   /** A reactive transaction lets a waiting branch see its writes, but that of a thread does not. */
-  boolean excludesWaiting(Requester waiting) {
-    return keptByThread && excludes(waiting);
+  synchronized boolean excludesWaiting(Requester waiting) {
+    return !ofThreads.isEmpty() && excludes(waiting);
   }
 
   private boolean isKeptByThisThread() {
@@ -123,8 +123,9 @@ public final class DeferredRelease {
     boolean open = !abandoned && !isPending() && !hold.wasReleased();
     if (open && transactions != NONE && key() != null) {
       transactions.keep(this);
-      if (isKeptByThisThread()) {
-        keptByThread = true;
+      List<?> ofThread = transactions.ofThread();
+      synchronized (this) {
+        ofThread.stream().filter(keepers::contains).forEach(ofThreads::add);
       }
     }
   }
@@ -146,6 +147,10 @@ public final class DeferredRelease {
     boolean due = keepers.remove(transaction) && keepers.isEmpty() && endPending();
     if (due) {
       committed = true;
+    }
+    ReleasedLocks.Key key = key();
+    if (ofThreads.removeIf(transaction::equals) && pending && key != null && owner != null) {
+      owner.add(key, this); // Offers the lock again to the branches that were excluded.
     }
     return due;
   }

@@ -71,6 +71,10 @@ class BusyServersSimulationTest {
       scheduler.advance(ofSeconds(10));
     }
 
+    int copies() {
+      return servers.writes - calls;
+    }
+
     /** Reduces the capacity gradually, as a growing load would. */
     void slowDownTo(int stepsPerSecond) {
       for (int percent = 50; percent <= 100; percent += 10) {
@@ -144,10 +148,11 @@ class BusyServersSimulationTest {
       int stepsPerSecond, int percent) {
     for (long seed : Seeds.range(SEEDS).toArray()) {
       var fleet = new Fleet(seed, Kind.CURRENT);
+      int whileMovingToTheLeader = fleet.copies();
       fleet.slowDownTo(stepsPerSecond);
 
       assertEquals(0, fleet.observe(), "connections with seed " + seed);
-      int copies = fleet.servers.writes - fleet.calls;
+      int copies = fleet.copies() - whileMovingToTheLeader;
       assertTrue(
           copies <= fleet.calls * percent / 100,
           copies + " copies of " + fleet.calls + " calls with seed " + seed);

@@ -82,10 +82,11 @@ final class LinkChoice {
       return best(others, servedEarlier, Reason.UNREADY);
     }
     // If requests do reach the leader, a follower would only forward them to the same place.
+    // A stall itself causes announcements, so they must not count as a change of leader.
     boolean reachesLeader =
-        own.role() == LinkState.Role.LEADER && own.sinceAnswer().compareTo(patience) < 0;
+        own.lastRole() == LinkState.Role.LEADER && own.sinceAnswer().compareTo(patience) < 0;
     Predicate<LinkState> independent =
-        other -> !reachesLeader || other.role() != LinkState.Role.FOLLOWER;
+        other -> !reachesLeader || other.lastRole() != LinkState.Role.FOLLOWER;
     return stalled && own.waiting().isZero()
         ? best(others, servedEarlier.and(independent), Reason.STALLED)
         : Optional.empty();

@@ -223,7 +223,8 @@ final class LinkHealth {
         id,
         !draining,
         avoided,
-        role(),
+        lastRole(),
+        isOutdated(),
         silence(),
         context.since(heardNanos),
         asking && arrived ? context.since(askedNanos) : Duration.ZERO,
@@ -231,8 +232,8 @@ final class LinkHealth {
         context.since(answeredNanos));
   }
 
-  private Role role() {
-    if (isOutdated() || !last.ready() || !connection.identity().holdfast()) {
+  private Role lastRole() {
+    if (!last.ready() || !connection.identity().holdfast()) {
       return Role.UNKNOWN;
     }
     return last.leader().isEmpty() ? Role.LEADER : Role.FOLLOWER;

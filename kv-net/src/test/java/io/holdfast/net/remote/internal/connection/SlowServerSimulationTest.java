@@ -84,6 +84,24 @@ class SlowServerSimulationTest {
   }
 
   @Test
+  void shouldNotLeaveAStalledLeaderWhileTheNodesAnnounceChanges() {
+    simulate(
+        Kind.CURRENT,
+        "n1",
+        servers -> servers.leader = "n1",
+        world -> {
+          world.servers.writeTime = ofSeconds(4);
+          world.servers.roundTrip = ofMillis(20);
+          for (int millis = 1000; millis < 4000; millis += 330) {
+            world.scheduler.schedule(ofMillis(millis), world.servers::advertise);
+          }
+          assertWithin(ofMillis(4100), world.write());
+          assertEquals(0, world.client.moves);
+          assertEquals(1, world.servers.writes);
+        });
+  }
+
+  @Test
   void shouldLeaveALeaderThatStillSendsButReceivesNoRequest() {
     simulate(
         Kind.CURRENT,

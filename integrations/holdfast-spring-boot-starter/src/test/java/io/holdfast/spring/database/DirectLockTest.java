@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.Mutex;
@@ -13,6 +14,8 @@ import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.spring.Applications;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,10 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -150,15 +157,17 @@ class DirectLockTest {
         });
   }
 
-  @Test
-  void shouldStartWorkOnlyAfterTheCommitOfATransactionThatBeganAfterTheRequest() throws Exception {
+  @ParameterizedTest(name = "first call blocks: {0}")
+  @ValueSource(booleans = {true, false})
+  void shouldStartWorkOnlyAfterTheCommitOfATransactionThatBeganAfterTheRequest(boolean blocks)
+      throws Exception {
     var inner = new TransactionTemplate(Managers.JDBC);
     inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     var seen = new AtomicReference<CompletableFuture<Integer>>();
     in(
         Managers.JDBC,
         () -> {
-          Hold held = mutex.acquire(WAIT);
+          Hold held = blocks ? mutex.acquire(WAIT) : mutex.acquireAsync(WAIT).join();
           seen.set(
               mutex.whileHeldAsync(
                   WAIT, _ -> CompletableFuture.supplyAsync(() -> Bank.balance(name))));
@@ -221,29 +230,75 @@ class DirectLockTest {
     assertEquals(1, Bank.balance(name));
   }
 
-  @Test
-  void shouldPassTheLockToAWaitingBranchOnlyAfterAnInnerJdbcTransactionHasEnded() {
-    Mono<Void> both =
-        Mono.fromCallable(() -> mutex.acquire(WAIT))
-            .subscribeOn(Schedulers.boundedElastic())
-            .flatMap(first -> {
-              CompletableFuture<MutexHandle> waiting = mutex.acquireAsync(WAIT);
-              return Mono.fromRunnable(() -> releaseInJdbcTransaction(first, waiting))
-                  .subscribeOn(Schedulers.boundedElastic())
-                  .then(Mono.fromFuture(waiting))
-                  .doOnNext(next -> assertEquals(first.token(), next.token()))
-                  .flatMap(next -> Mono.fromFuture(next.releaseAsync()))
-                  .then();
-            });
-    Access.R2DBC.transaction(both).block();
+  @ParameterizedTest(name = "first call blocks: {0}, branch asks before the release: {1}")
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void shouldPassTheLockToABranchOnlyAfterAnInnerJdbcTransactionHasEnded(
+      boolean blocks, boolean early) throws Exception {
+    MutexHandle first = blocks ? mutex.acquire(WAIT) : mutex.acquireAsync(WAIT).join();
+    var asked = new CompletableFuture<Void>();
+    var released = new CompletableFuture<Void>();
+    var granted = new CompletableFuture<MutexHandle>();
+    Mono<Void> branch =
+        (early ? Mono.<Void>empty() : Mono.fromFuture(released))
+            .publishOn(Schedulers.parallel())
+            .then(Mono.fromCallable(() -> mutex.acquireAsync(WAIT)))
+            .doOnNext(_ -> asked.complete(null))
+            .flatMap(Mono::fromFuture)
+            .doOnNext(granted::complete)
+            .flatMap(next -> Mono.fromFuture(next.releaseAsync()))
+            .then();
+    Executable release =
+        () -> {
+          if (early) {
+            asked.get();
+          }
+          first.close();
+          released.complete(null);
+          asked.get();
+          assertThrows(TimeoutException.class, () -> granted.get(500, TimeUnit.MILLISECONDS));
+        };
+    Mono<?> inner =
+        Mono.fromRunnable(() -> in(Managers.JDBC, release))
+            .subscribeOn(Schedulers.boundedElastic());
+    Access.R2DBC.transaction(Mono.when(branch, inner)).block();
+    assertEquals(first.token(), granted.get().token());
   }
 
-  private static void releaseInJdbcTransaction(Hold held, CompletableFuture<?> waiting) {
+  @Test
+  void shouldLetACallbackAfterTheCommitTakeTheKeptLock() {
+    var tokens = new ArrayList<FencingToken>();
+    Runnable section =
+        () -> {
+          try (MutexHandle held = mutex.acquireAsync(Duration.ofSeconds(2)).join()) {
+            tokens.add(held.token());
+          }
+        };
     in(
         Managers.JDBC,
         () -> {
-          held.close();
-          assertThrows(TimeoutException.class, () -> waiting.get(500, TimeUnit.MILLISECONDS));
+          section.run();
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  section.run();
+                }
+              });
+        });
+    assertEquals(List.of(tokens.getFirst(), tokens.getFirst()), tokens);
+  }
+
+  @Test
+  void shouldPassTheLockBetweenAsynchronousCallsThatOneTransactionHasMade() {
+    in(
+        Managers.JDBC,
+        () -> {
+          MutexHandle first = mutex.acquireAsync(WAIT).join();
+          CompletableFuture<MutexHandle> waiting = mutex.acquireAsync(WAIT);
+          first.close();
+          try (MutexHandle second = waiting.join()) {
+            assertEquals(first.token(), second.token());
+          }
         });
   }
 

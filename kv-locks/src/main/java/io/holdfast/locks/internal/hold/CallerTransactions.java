@@ -13,8 +13,13 @@ public interface CallerTransactions {
     return null;
   }
 
-  /** Returns the unfinished transactions whose writes only the caller's thread can see. */
+  /** Returns the transactions that are bound to the caller's thread, until their last callback. */
   default List<?> ofThread() {
+    return List.of();
+  }
+
+  /** Returns those of {@link #ofThread} that have yet to commit or roll back. */
+  default List<?> unfinished() {
     return List.of();
   }
 

@@ -5,7 +5,9 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +29,8 @@ public final class DeferredRelease {
   /** Whether the holder has released the hold, so that only the keepers need it. */
   private boolean pending;
 
-  /** The keepers that are bound to a thread. */
-  private final List<Object> ofThreads = new ArrayList<>(0);
+  /** The keepers that are bound to a thread. Only a call from within them sees their writes. */
+  private final Set<Object> ofThreads = new HashSet<>();
 
   private volatile boolean committed;
   private volatile boolean abandoned;
@@ -49,17 +51,22 @@ public final class DeferredRelease {
   }
 
   /**
-   * Returns the release of a lock that a transaction of the caller keeps, if there is one.
+   * Returns the release of a lock that a transaction of the caller keeps, unless one of another
+   * thread keeps it too.
    *
    * @throws IllegalStateException if a transaction of this thread keeps it, and it {@linkplain
    *     #excludes excludes} the call
    */
   public static @Nullable DeferredRelease find(
       HoldRegistry client, String exclusiveKey, Requester requester) {
-    ReleasedLocks released = transactions(client).released();
+    CallerTransactions caller = transactions(client);
+    ReleasedLocks released = caller.released();
     DeferredRelease kept =
         released == null ? null : released.get(new ReleasedLocks.Key(client, exclusiveKey));
-    if (kept != null && kept.excludes(requester) && kept.isKeptByThisThread()) {
+    if (kept == null || !kept.isVisibleIn(caller.ofThread())) {
+      return null;
+    }
+    if (kept.excludes(requester) && caller.unfinished().stream().anyMatch(kept::isKeptBy)) {
       throw new IllegalStateException(
           ("cannot take lock '%s' asynchronously: this thread's transaction keeps it until the"
                   + " commit. Use a blocking call, or start the work after the commit")
@@ -72,7 +79,7 @@ public final class DeferredRelease {
    * Returns whether an asynchronous call must not retake the hold of a blocking one. Its work would
    * run on another thread, and miss the keepers' writes.
    */
-  boolean excludes(Requester next) {
+  private boolean excludes(Requester next) {
     return !next.blocks() && hold.requester().blocks();
   }
 
@@ -81,8 +88,9 @@ public final class DeferredRelease {
     return !ofThreads.isEmpty() && excludes(waiting);
   }
 
-  private boolean isKeptByThisThread() {
-    return transactions(client).ofThread().stream().anyMatch(this::isKeptBy);
+  /** Returns whether a call from within these transactions of a thread sees all keepers' writes. */
+  private synchronized boolean isVisibleIn(List<?> ofCaller) {
+    return ofCaller.containsAll(ofThreads);
   }
 
   public HeldLock hold() {
@@ -149,7 +157,7 @@ public final class DeferredRelease {
       committed = true;
     }
     ReleasedLocks.Key key = key();
-    if (ofThreads.removeIf(transaction::equals) && pending && key != null && owner != null) {
+    if (ofThreads.remove(transaction) && pending && key != null && owner != null) {
       owner.add(key, this); // Offers the lock again to the branches that were excluded.
     }
     return due;
@@ -187,16 +195,18 @@ public final class DeferredRelease {
 
   /**
    * Gives the hold back to its caller, with new time limits. Returns false if another call has it,
-   * or if its minimum hold time still keeps everyone out.
+   * if the call would miss a keeper's writes, or if the minimum hold time still keeps everyone out.
    *
+   * @param ofCaller the {@linkplain CallerTransactions#ofThread transactions} in which the call was
+   *     made
    * @throws io.holdfast.locks.LockLostException if the hold is lost, so that the transaction cannot
    *     commit
    */
-  public synchronized boolean tryRetake(HoldTimes times) {
+  public synchronized boolean tryRetake(HoldTimes times, List<?> ofCaller) {
     if (pending && hold.isOver()) {
       throw hold.notHeld();
     }
-    if (hold.isWithinMinimum() || !endPending()) {
+    if (!isVisibleIn(ofCaller) || hold.isWithinMinimum() || !endPending()) {
       return false;
     }
     committed = false;

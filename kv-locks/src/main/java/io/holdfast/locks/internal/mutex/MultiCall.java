@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.mutex;
 import io.holdfast.locks.MultiHold;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.AwaitedGrant;
+import io.holdfast.locks.internal.hold.CallerTransactions;
 import io.holdfast.locks.internal.hold.DeferredRelease;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
@@ -60,13 +61,14 @@ final class MultiCall<T> {
   /** Returns the locks that it has not taken back. */
   private List<LockKeys> retake(List<LockKeys> locks, Requester requester) {
     var missing = new ArrayList<LockKeys>();
+    CallerTransactions caller = DeferredRelease.transactions(registry);
     for (LockKeys keys : locks) {
       DeferredRelease kept = DeferredRelease.find(registry, keys.lock(), requester);
       // One check covers all the new locks.
       if (kept != null || missing.isEmpty()) {
-        DeferredRelease.transactions(registry).beforeLock(keys.name(), kept);
+        caller.beforeLock(keys.name(), kept);
       }
-      if (kept != null && kept.tryRetake(HoldTimes.ANY)) {
+      if (kept != null && kept.tryRetake(HoldTimes.ANY, caller.ofThread())) {
         retaken.add(kept.hold());
       } else {
         missing.add(keys);

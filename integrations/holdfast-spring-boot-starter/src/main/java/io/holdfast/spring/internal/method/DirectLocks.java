@@ -40,6 +40,12 @@ final class DirectLocks implements CallerTransactions {
 
   @Override
   public List<?> ofThread() {
+    OpenTransactions open = ThreadTransaction.open();
+    return open == null ? List.of() : List.copyOf(open.list());
+  }
+
+  @Override
+  public List<?> unfinished() {
     return ThreadTransaction.unfinished();
   }
 

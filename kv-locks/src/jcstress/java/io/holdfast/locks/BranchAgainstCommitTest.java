@@ -1,9 +1,6 @@
 package io.holdfast.locks;
 
-import io.holdfast.locks.internal.hold.CallerTransactions;
-import io.holdfast.locks.internal.hold.DeferredRelease;
 import io.holdfast.locks.internal.hold.HeldLock;
-import io.holdfast.locks.internal.hold.ReleasedLocks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.openjdk.jcstress.annotations.Actor;
@@ -24,44 +21,16 @@ import org.openjdk.jcstress.infra.results.L_Result;
 @Outcome(expect = Expect.FORBIDDEN, desc = "the branch waits for its own transaction")
 @State
 public class BranchAgainstCommitTest {
-  private record Caller(ReleasedLocks pipeline, List<?> ofThread) {}
-
-  private static final ScopedValue<Caller> CALLER = ScopedValue.newInstance();
-
-  static {
-    DeferredRelease.install(
-        new CallerTransactions() {
-          @Override
-          public ReleasedLocks released() {
-            return CALLER.isBound() ? CALLER.get().pipeline() : null;
-          }
-
-          @Override
-          public List<?> ofThread() {
-            return CALLER.isBound() ? CALLER.get().ofThread() : List.of();
-          }
-
-          @Override
-          public void keep(DeferredRelease release) {
-            ofThread().forEach(transaction -> release.addKeeper(transaction, released()));
-          }
-        });
-  }
-
   private final Mutex mutex = new TwoClients().first.mutex("lock");
   private final HeldLock hold = (HeldLock) mutex.acquireAsync(TwoClients.TIMEOUT).join();
-  private final ReleasedLocks pipeline = new ReleasedLocks();
+  private final Pipeline pipeline = new Pipeline(hold);
   private volatile boolean committed;
   private CompletableFuture<String> granted;
-
-  public BranchAgainstCommitTest() {
-    hold.deferred().addKeeper(pipeline, pipeline);
-  }
 
   @Actor
   public void thread() {
     var transaction = new Object();
-    ScopedValue.where(CALLER, new Caller(pipeline, List.of(transaction))).run(hold::close);
+    var _ = pipeline.call(List.of(transaction), hold::releaseAsync);
     committed = true;
     hold.deferred().removeKeeper(transaction);
   }
@@ -69,8 +38,8 @@ public class BranchAgainstCommitTest {
   @Actor
   public void branch() {
     granted =
-        ScopedValue.where(CALLER, new Caller(pipeline, List.of()))
-            .call(() -> mutex.acquireAsync(TwoClients.TIMEOUT))
+        pipeline
+            .call(List.of(), () -> mutex.acquireAsync(TwoClients.TIMEOUT))
             .thenApply(_ -> committed ? "after the commit" : "before the commit");
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Releases within a transaction that never ends. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -70,6 +73,24 @@ class DeferredReleaseTest {
     locks.mutex("kept").tryAcquireAsync().join().orElseThrow().close();
     var timeout = assertThrows(LockTimeoutException.class, locks.mutex("busy").asLock()::lock);
     assertEquals(LIMIT, timeout.timeout());
+  }
+
+  @ParameterizedTest(name = "by a downgrade: {0}")
+  @ValueSource(booleans = {true, false})
+  void shouldGiveAKeptWriteLockBackOnlyAfterItsReaderHasEnded(boolean downgrades) {
+    ReadWriteLock lock = locks.readWriteLock("kept");
+    Hold first = lock.writeLock().tryAcquireAsync().join().orElseThrow();
+    Hold reader;
+    if (downgrades) {
+      reader = lock.downgradeAsync(first).join();
+    } else {
+      first.close();
+      reader = lock.readLock().tryAcquireAsync().join().orElseThrow();
+    }
+    CompletableFuture<Hold> writer = lock.writeLock().acquireAsync(Duration.ofHours(1));
+    assertFalse(writer.isDone());
+    reader.close();
+    assertEquals(first.token(), writer.join().token());
   }
 
   @Test

@@ -81,6 +81,11 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
       return List.of();
     }
 
+    /** Returns whether the caller may have a hold that the store has just granted. */
+    default boolean admits(HeldLock granted) {
+      return true;
+    }
+
     /** Creates an attempt without starting it. */
     AcquireAttempt attempt(Session session, AttemptListener ending);
   }
@@ -151,6 +156,11 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   public void granted(Granted granted, FencingToken token, long revision) {
     end(LockListener.Outcome.GRANTED);
     var held = HeldLock.begin(registry, granted, acquireRequest, token, revision);
+    if (!acquireRequest.admits(held)) {
+      held.releaseUnclaimed();
+      deliver(() -> mapper.notGranted(null, null), () -> {});
+      return;
+    }
     held.waitedFor = place.blocker();
     held.work.acquiredBy(callingThread);
     acquireRequest.taken().forEach(part -> part.work.acquiredBy(callingThread));

@@ -32,6 +32,9 @@ public final class DeferredRelease {
   /** The keepers that are bound to a thread. Only a call from within them sees their writes. */
   private final Set<Object> ofThreads = new HashSet<>();
 
+  /** The read holds that were granted beside this hold. The store lets no writer wait for them. */
+  private final List<HeldLock> readers = new ArrayList<>(0);
+
   private volatile boolean committed;
   private volatile boolean abandoned;
 
@@ -88,7 +91,7 @@ public final class DeferredRelease {
     return !ofThreads.isEmpty() && excludes(waiting);
   }
 
-  /** Returns whether a call from within these transactions of a thread sees all keepers' writes. */
+  /** Returns whether each keeper that is bound to a thread is among the caller's transactions. */
   private synchronized boolean isVisibleIn(List<?> ofCaller) {
     return ofCaller.containsAll(ofThreads);
   }
@@ -156,11 +159,36 @@ public final class DeferredRelease {
     if (due) {
       committed = true;
     }
-    ReleasedLocks.Key key = key();
-    if (ofThreads.remove(transaction) && pending && key != null && owner != null) {
-      owner.add(key, this); // Offers the lock again to the branches that were excluded.
+    if (ofThreads.remove(transaction)) {
+      offerAgain();
     }
     return due;
+  }
+
+  /** Wakes the calls that had to wait although the hold was pending. */
+  private synchronized void offerAgain() {
+    ReleasedLocks.Key key = key();
+    if (pending && key != null && owner != null) {
+      owner.add(key, this);
+    }
+  }
+
+  /** Keeps writers from retaking the hold until a read hold of its holder has ended. */
+  public synchronized void addReader(HeldLock reader) {
+    if (transactions(client) != NONE) {
+      readers.removeIf(HeldLock::isOver);
+      readers.add(reader);
+      reader.addStateListener(_ -> offerAgain());
+    }
+  }
+
+  /** Adds a reader, unless a writer has retaken the hold since that reader asked. */
+  public synchronized boolean tryAddReader(HeldLock reader, List<?> ofCaller) {
+    boolean free = hold.isOver() || (pending && isVisibleIn(ofCaller));
+    if (free) {
+      addReader(reader);
+    }
+    return free;
   }
 
   /** Does what {@link #removeKeeper} does, but no other transaction may keep a hold that is due. */
@@ -194,8 +222,9 @@ public final class DeferredRelease {
   }
 
   /**
-   * Gives the hold back to its caller, with new time limits. Returns false if another call has it,
-   * if the call would miss a keeper's writes, or if the minimum hold time still keeps everyone out.
+   * Gives the hold back to its caller, with new time limits. Returns false if another call has it
+   * or reads beside it, if the call would miss a keeper's writes, or if the minimum hold time still
+   * keeps everyone out.
    *
    * @param ofCaller the {@linkplain CallerTransactions#ofThread transactions} in which the call was
    *     made
@@ -206,7 +235,8 @@ public final class DeferredRelease {
     if (pending && hold.isOver()) {
       throw hold.notHeld();
     }
-    if (!isVisibleIn(ofCaller) || hold.isWithinMinimum() || !endPending()) {
+    readers.removeIf(HeldLock::isOver);
+    if (!readers.isEmpty() || !isVisibleIn(ofCaller) || hold.isWithinMinimum() || !endPending()) {
       return false;
     }
     committed = false;

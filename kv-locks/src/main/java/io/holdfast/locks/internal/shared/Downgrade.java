@@ -6,6 +6,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.hold.QueuedAttempt;
@@ -14,6 +15,7 @@ import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import java.util.function.Predicate;
 
 /**
  * Acquires a read hold while the same owner still has the write hold, so that no other writer can
@@ -30,14 +32,27 @@ final class Downgrade extends QueuedAttempt {
     var keys = request.keys();
     this.own = keys.of(record.attempt(), keys.readers());
     this.writes = new SharedWrites(keys, record, own, own.ticket(lease.ref(), record.attempt()));
-    this.writer = request.writer();
-    this.owner = request.owner();
+    this.writer = request.writer().keys();
+    this.owner = request.writer().owner();
   }
 
-  /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
+  /**
+   * A request for a read hold beside {@code writer}.
+   *
+   * @param admission registers the read hold with the write hold, unless that is in other hands
+   */
   record Request(
-      SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times, Requester requester)
+      SharedKeys keys,
+      HeldLock writer,
+      Predicate<HeldLock> admission,
+      HoldTimes times,
+      Requester requester)
       implements Acquisition.Request {
+
+    @Override
+    public boolean admits(HeldLock granted) {
+      return admission.test(granted);
+    }
 
     @Override
     public String name() {

@@ -71,7 +71,9 @@ class QueuedAccess implements Acquirable {
             : null;
     if (kept != null) {
       // In the queue, a reader would wait for its own transaction, which keeps the write lock.
-      return new Downgrade.Request(keys, kept.hold().keys(), kept.hold().owner(), times, requester);
+      List<?> ofCaller = DeferredRelease.transactions(registry).ofThread();
+      return new Downgrade.Request(
+          keys, kept.hold(), reader -> kept.tryAddReader(reader, ofCaller), times, requester);
     }
     return new SharedRequest(keys, holders, admission, times, Acquirer.queues(timeout), requester);
   }

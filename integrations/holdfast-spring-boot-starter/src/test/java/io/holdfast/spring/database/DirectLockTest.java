@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -377,6 +378,38 @@ class DirectLockTest {
           assertFalse(view.readLock().isLocked());
         });
     assertFalse(view.writeLock().isLocked());
+  }
+
+  @Test
+  void shouldNotGiveAWriteLockBackWhileADowngradeIsUnderWay() {
+    var lock = Bank.LOCKS.readWriteLock(name);
+    in(
+        Managers.JDBC,
+        () -> {
+          for (int round = 0; round < 30; round++) {
+            Hold writer = lock.writeLock().acquire(WAIT);
+            CompletableFuture<Hold> reader = lock.downgradeAsync(writer);
+            writer.close();
+            assertTrue(lock.writeLock().tryAcquire().isEmpty());
+            reader.join().close();
+          }
+        });
+  }
+
+  @RepeatedTest(5)
+  void shouldLetAWritingBranchWaitForAnEarlierReadingOne() {
+    var lock = Bank.LOCKS.readWriteLock(name);
+    var reader = new AtomicReference<Hold>();
+    Mono<?> reading =
+        Mono.fromFuture(() -> lock.readLock().acquireAsync(WAIT))
+            .doOnNext(reader::set)
+            .delayElement(Duration.ofMillis(50))
+            .flatMap(held -> Mono.fromFuture(held.releaseAsync()));
+    Mono<?> writing =
+        Mono.fromFuture(() -> lock.writeLock().acquireAsync(WAIT))
+            .flatMap(held -> Mono.fromFuture(held.releaseAsync()));
+    Mono<?> later = writing.doOnNext(_ -> assertFalse(reader.get().held()));
+    Access.R2DBC.transaction(writing.then(Mono.when(reading, later))).block();
   }
 
   @Test

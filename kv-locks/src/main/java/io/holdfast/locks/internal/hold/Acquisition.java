@@ -81,10 +81,8 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
       return List.of();
     }
 
-    /** Returns whether the caller may have a hold that the store has just granted. */
-    default boolean admits(HeldLock granted) {
-      return true;
-    }
+    /** Runs once, before the caller gets the hold. The argument is null if it gets none. */
+    default void answered(@Nullable HeldLock granted) {}
 
     /** Creates an attempt without starting it. */
     AcquireAttempt attempt(Session session, AttemptListener ending);
@@ -133,6 +131,7 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
   @Override
   protected void refused() {
     session.events.acquired(LockListener.Outcome.FAILED, Duration.ZERO);
+    acquireRequest.answered(null);
   }
 
   @Override
@@ -154,16 +153,14 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
 
   @Override
   public void granted(Granted granted, FencingToken token, long revision) {
-    end(LockListener.Outcome.GRANTED);
+    boolean waiting = end(LockListener.Outcome.GRANTED);
     var held = HeldLock.begin(registry, granted, acquireRequest, token, revision);
-    if (!acquireRequest.admits(held)) {
-      held.releaseUnclaimed();
-      deliver(() -> mapper.notGranted(null, null), () -> {});
-      return;
-    }
     held.waitedFor = place.blocker();
     held.work.acquiredBy(callingThread);
     acquireRequest.taken().forEach(part -> part.work.acquiredBy(callingThread));
+    if (waiting) {
+      acquireRequest.answered(held);
+    }
     deliver(() -> mapper.granted(held), held::releaseUnclaimed);
   }
 
@@ -245,5 +242,8 @@ public final class Acquisition<T> extends WaitingCall<T> implements Caller {
       admission.backlog.cancelled(timeoutNanos, session.clock.nanos() - startNanos);
     }
     place.leave(() -> {});
+    if (outcome != LockListener.Outcome.GRANTED) {
+      acquireRequest.answered(null);
+    }
   }
 }

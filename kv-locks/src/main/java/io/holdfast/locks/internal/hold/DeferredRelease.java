@@ -35,6 +35,8 @@ public final class DeferredRelease {
   /** The read holds that were granted beside this hold. The store lets no writer wait for them. */
   private final List<HeldLock> readers = new ArrayList<>(0);
 
+  private int expectedReaders;
+
   private volatile boolean committed;
   private volatile boolean abandoned;
 
@@ -173,22 +175,37 @@ public final class DeferredRelease {
     }
   }
 
-  /** Keeps writers from retaking the hold until a read hold of its holder has ended. */
-  public synchronized void addReader(HeldLock reader) {
-    if (transactions(client) != NONE) {
+  /** Keeps writers from retaking the hold, from now until a requested read hold has ended. */
+  public synchronized void expectReader() {
+    expectedReaders++;
+  }
+
+  /** Expects a reader on this thread, unless a writer has retaken the hold meanwhile. */
+  public boolean tryExpectReader() {
+    List<?> ofCaller = transactions(client).ofThread();
+    synchronized (this) {
+      boolean free = pending && isVisibleIn(ofCaller);
+      if (free) {
+        expectReader();
+      }
+      return free;
+    }
+  }
+
+  /** Records the hold of an expected reader, or null if it has got none. */
+  public synchronized void readerAnswered(@Nullable HeldLock reader) {
+    expectedReaders--;
+    if (reader == null) {
+      offerAgain();
+    } else if (transactions(client) != NONE) {
       readers.removeIf(HeldLock::isOver);
       readers.add(reader);
       reader.addStateListener(_ -> offerAgain());
     }
   }
 
-  /** Adds a reader, unless a writer has retaken the hold since that reader asked. */
-  public synchronized boolean tryAddReader(HeldLock reader, List<?> ofCaller) {
-    boolean free = hold.isOver() || (pending && isVisibleIn(ofCaller));
-    if (free) {
-      addReader(reader);
-    }
-    return free;
+  private boolean hasReaders() {
+    return expectedReaders > 0 || !readers.stream().allMatch(HeldLock::isOver);
   }
 
   /** Does what {@link #removeKeeper} does, but no other transaction may keep a hold that is due. */
@@ -235,8 +252,7 @@ public final class DeferredRelease {
     if (pending && hold.isOver()) {
       throw hold.notHeld();
     }
-    readers.removeIf(HeldLock::isOver);
-    if (!readers.isEmpty() || !isVisibleIn(ofCaller) || hold.isWithinMinimum() || !endPending()) {
+    if (hasReaders() || !isVisibleIn(ofCaller) || hold.isWithinMinimum() || !endPending()) {
       return false;
     }
     committed = false;

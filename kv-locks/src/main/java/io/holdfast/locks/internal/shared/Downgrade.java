@@ -15,7 +15,7 @@ import io.holdfast.locks.internal.protocol.Requester;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a read hold while the same owner still has the write hold, so that no other writer can
@@ -36,22 +36,13 @@ final class Downgrade extends QueuedAttempt {
     this.owner = request.writer().owner();
   }
 
-  /**
-   * A request for a read hold beside {@code writer}.
-   *
-   * @param admission registers the read hold with the write hold, unless that is in other hands
-   */
-  record Request(
-      SharedKeys keys,
-      HeldLock writer,
-      Predicate<HeldLock> admission,
-      HoldTimes times,
-      Requester requester)
+  /** A request for a read hold beside {@code writer}, which must have been told to expect it. */
+  record Request(SharedKeys keys, HeldLock writer, HoldTimes times, Requester requester)
       implements Acquisition.Request {
 
     @Override
-    public boolean admits(HeldLock granted) {
-      return admission.test(granted);
+    public void answered(@Nullable HeldLock granted) {
+      writer.deferred().readerAnswered(granted);
     }
 
     @Override

@@ -69,11 +69,9 @@ class QueuedAccess implements Acquirable {
         holders.equals(keys.readers())
             ? DeferredRelease.find(registry, keys.writers(), requester)
             : null;
-    if (kept != null) {
+    if (kept != null && kept.tryExpectReader()) {
       // In the queue, a reader would wait for its own transaction, which keeps the write lock.
-      List<?> ofCaller = DeferredRelease.transactions(registry).ofThread();
-      return new Downgrade.Request(
-          keys, kept.hold(), reader -> kept.tryAddReader(reader, ofCaller), times, requester);
+      return new Downgrade.Request(keys, kept.hold(), times, requester);
     }
     return new SharedRequest(keys, holders, admission, times, Acquirer.queues(timeout), requester);
   }

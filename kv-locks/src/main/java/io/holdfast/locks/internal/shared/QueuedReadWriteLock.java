@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A read-write lock with a queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
@@ -85,12 +84,8 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
   /** Returns a call that gives the owner of a write hold a read hold, ahead of any waiters. */
   private <T> Acquisition<T> readUnder(
       HeldLock writer, Duration timeout, Function<Hold, T> result) {
-    Predicate<HeldLock> admission =
-        reader -> {
-          writer.deferred().addReader(reader);
-          return true;
-        };
-    var request = new Downgrade.Request(keys, writer, admission, times, writer.requester());
+    writer.deferred().expectReader();
+    var request = new Downgrade.Request(keys, writer, times, writer.requester());
     return new Acquisition<>(registry, request, new Answer<>(writer, result), timeout);
   }
 

@@ -15,6 +15,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingStream;
 
@@ -79,8 +80,11 @@ public final class EventLoopAgent {
     stream.onEvent(
         "jdk.ThreadPark",
         event -> {
-          // The lock of JRaft's queues is the only one that no disk call holds.
-          if (isIn(event, "com.alipay.") && !isIn(event, "com.lmax.")) {
+          // No disk call holds the lock of a queue, so only a preempted thread can delay an offer.
+          boolean offers =
+              isIn(event, "com.lmax.")
+                  || isIn(event, "java.util.concurrent.LinkedBlockingQueue.offer");
+          if (isIn(event, "com.alipay.") && !offers) {
             check(directory, event, "a wait for a lock of JRaft");
           }
         });
@@ -90,7 +94,11 @@ public final class EventLoopAgent {
   private static boolean isIn(RecordedEvent event, String prefix) {
     return event.getStackTrace() != null
         && event.getStackTrace().getFrames().stream()
-            .anyMatch(frame -> frame.getMethod().getType().getName().startsWith(prefix));
+            .anyMatch(frame -> methodOf(frame).startsWith(prefix));
+  }
+
+  private static String methodOf(RecordedFrame frame) {
+    return frame.getMethod().getType().getName() + "." + frame.getMethod().getName();
   }
 
   private static void check(Path directory, RecordedEvent event, String what) {
@@ -102,7 +110,7 @@ public final class EventLoopAgent {
     }
     List<String> callers =
         event.getStackTrace().getFrames().stream()
-            .map(frame -> frame.getMethod().getType().getName() + "." + frame.getMethod().getName())
+            .map(EventLoopAgent::methodOf)
             .filter(method -> method.startsWith("io.holdfast."))
             .toList();
     try {

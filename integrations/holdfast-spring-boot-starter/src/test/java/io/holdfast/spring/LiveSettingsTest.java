@@ -26,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,6 +211,22 @@ class LiveSettingsTest {
       assertEquals(Level.FINE, audit.getLevel());
       writer.edit().delete("logging.level.shop.audit").commit();
       Applications.await("the reset", () -> audit.getLevel() == null);
+    }
+  }
+
+  /** Spring Boot 4 cannot list the loggers of java.util.logging after one was collected. */
+  @Test
+  void shouldChangeALogLevelAfterAnotherLoggerWasCollected() throws Exception {
+    Logger kept = Logger.getLogger("shop.kept");
+    var context = start(Mailing.class);
+    try (context) {
+      IntStream.range(0, 5_000)
+          .mapToObj(i -> Logger.getLogger("shop.unused." + i))
+          .toList()
+          .forEach(each -> each.setLevel(Level.OFF));
+      System.gc();
+      writer.edit().put("logging.level.shop.kept", "debug").commit();
+      Applications.await("the change", () -> Level.FINE.equals(kept.getLevel()));
     }
   }
 

@@ -111,11 +111,10 @@ final class LogLevels {
   }
 
   private Optional<LogLevel> read(LoggingSystem system, String logger, Map<String, String> before) {
-    // With java.util.logging, only the list has the root under this name.
+    // Only the empty name means the root in every logging system.
+    String name = logger.equals(ROOT_LOGGER_NAME) ? "" : logger;
     Optional<LogLevel> level =
-        system.getLoggerConfigurations().stream()
-            .filter(each -> each.getName().equals(logger))
-            .findFirst()
+        Optional.ofNullable(system.getLoggerConfiguration(name))
             .map(each -> each.getLevelConfiguration(ConfigurationScope.DIRECT))
             .filter(configured -> !configured.isCustom())
             .map(configured -> configured.getLevel());

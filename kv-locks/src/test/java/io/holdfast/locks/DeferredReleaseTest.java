@@ -94,6 +94,27 @@ class DeferredReleaseTest {
   }
 
   @Test
+  void shouldGiveAKeptWriteLockBackAfterAReaderFailedToStart() {
+    ReadWriteLock lock = locks.readWriteLock("kept");
+    Hold first = lock.writeLock().tryAcquireAsync().join().orElseThrow();
+    first.close();
+    assertThrows(NullPointerException.class, () -> lock.readLock().acquireAsync(null));
+    assertEquals(first.token(), lock.writeLock().tryAcquireAsync().join().orElseThrow().token());
+  }
+
+  @Test
+  void shouldGiveAKeptWriteLockBackAfterItsReaderWasCancelled() {
+    ReadWriteLock lock = locks.readWriteLock("kept");
+    Hold first = lock.writeLock().tryAcquireAsync().join().orElseThrow();
+    first.close();
+    CompletableFuture<Hold> reader = lock.readLock().acquireAsync(Duration.ofHours(1));
+    if (!reader.cancel(false)) {
+      reader.join().close();
+    }
+    assertEquals(first.token(), lock.writeLock().acquireAsync(Duration.ofHours(1)).join().token());
+  }
+
+  @Test
   void shouldApplyAMaximumHoldTimeOnlyWhileTheHolderWorks() {
     Mutex limited = locks.mutex("kept").atMost(Duration.ofHours(1));
     var hold = (HeldLock) limited.tryAcquireAsync().join().orElseThrow();

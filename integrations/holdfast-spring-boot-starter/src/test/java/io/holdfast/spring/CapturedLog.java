@@ -13,6 +13,7 @@ public final class CapturedLog implements AutoCloseable {
   private final PrintStream original = System.err;
 
   public CapturedLog() {
+    HandOff.flush();
     System.setErr(new PrintStream(log, true, UTF_8));
   }
 

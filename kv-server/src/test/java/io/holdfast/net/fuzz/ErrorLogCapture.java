@@ -1,5 +1,6 @@
 package io.holdfast.net.fuzz;
 
+import io.holdfast.kv.internal.logging.HandOff;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ public final class ErrorLogCapture implements AutoCloseable {
 
   /** Listens from now on. */
   public ErrorLogCapture() {
+    HandOff.flush();
     System.setErr(new PrintStream(new Lines(), true, StandardCharsets.UTF_8));
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> add("thread " + thread.getName() + " ended by " + failure));
@@ -26,6 +28,7 @@ public final class ErrorLogCapture implements AutoCloseable {
 
   /** Fails if any error has been captured. */
   public void assertNone() {
+    HandOff.flush();
     synchronized (heard) {
       if (!heard.isEmpty()) {
         var all = String.join("\n", heard);

@@ -11,10 +11,8 @@ import io.holdfast.raft.internal.options.ClusterOptions;
 import io.holdfast.raft.internal.options.DurableStoreOptions;
 import io.holdfast.raft.internal.storage.FailingFiles;
 import io.holdfast.raft.internal.storage.FailingFiles.Lack;
+import io.holdfast.simulation.support.LogText;
 import io.holdfast.testkit.Eventually;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,24 +97,14 @@ class FollowerShortageTest {
     cluster.stop(3);
     write(3 * SNAPSHOT_ENTRIES);
 
-    var log = new ByteArrayOutputStream();
-    PrintStream original = System.err;
-    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-    try {
+    try (var log = new LogText()) {
       files.fail(Lack.INODES, 1, Integer.MAX_VALUE);
       openThird();
-      Eventually.until(
-          TestCluster.LONG, "the warning", () -> count(log, "s: its disk is full") > 0);
+      Eventually.until(TestCluster.LONG, "the warning", () -> log.lines("s: its disk is full") > 0);
       files.heal();
       awaitThird();
-    } finally {
-      System.setErr(original);
+      assertEquals(1, log.lines("has applied nothing"));
     }
-    assertEquals(1, count(log, "has applied nothing"));
-  }
-
-  private static long count(ByteArrayOutputStream log, String text) {
-    return log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains(text)).count();
   }
 
   /** Covers a start, a download, appends, snapshots, compactions and a vote. */

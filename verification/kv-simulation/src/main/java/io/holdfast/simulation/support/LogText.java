@@ -15,6 +15,7 @@ public final class LogText implements AutoCloseable {
 
   /** Starts capturing. */
   public LogText() {
+    HandOff.flush();
     System.setErr(new PrintStream(text, true, StandardCharsets.UTF_8));
   }
 

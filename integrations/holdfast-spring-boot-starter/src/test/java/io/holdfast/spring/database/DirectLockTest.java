@@ -396,6 +396,22 @@ class DirectLockTest {
         });
   }
 
+  @Test
+  void shouldGrantAReadLockThatWasRequestedJustBeforeTheCommit() throws Exception {
+    var lock = Bank.LOCKS.readWriteLock(name);
+    var reader = new AtomicReference<CompletableFuture<Hold>>();
+    for (int round = 0; round < 200; round++) {
+      in(
+          Managers.JDBC,
+          () -> {
+            lock.writeLock().acquireAsync(WAIT).join().close();
+            reader.set(lock.readLock().acquireAsync(WAIT));
+          });
+      reader.get().join().close();
+      lock.writeLock().acquire(WAIT).close();
+    }
+  }
+
   @RepeatedTest(5)
   void shouldLetAWritingBranchWaitForAnEarlierReadingOne() {
     var lock = Bank.LOCKS.readWriteLock(name);

@@ -157,12 +157,18 @@ public final class DeferredRelease {
 
   /** Returns whether the caller must now release the hold. */
   public synchronized boolean removeKeeper(Object transaction) {
-    boolean due = keepers.remove(transaction) && keepers.isEmpty() && endPending();
-    if (due) {
-      committed = true;
-    }
+    boolean due = keepers.remove(transaction) && endIfUnneeded();
     if (ofThreads.remove(transaction)) {
       offerAgain();
+    }
+    return due;
+  }
+
+  /** An expected reader needs the hold too: the store grants its request only beside it. */
+  private boolean endIfUnneeded() {
+    boolean due = keepers.isEmpty() && expectedReaders == 0 && endPending();
+    if (due) {
+      committed = true;
     }
     return due;
   }
@@ -184,7 +190,7 @@ public final class DeferredRelease {
   public boolean tryExpectReader() {
     List<?> ofCaller = transactions(client).ofThread();
     synchronized (this) {
-      boolean free = pending && isVisibleIn(ofCaller);
+      boolean free = pending && !keepers.isEmpty() && isVisibleIn(ofCaller);
       if (free) {
         expectReader();
       }
@@ -193,8 +199,19 @@ public final class DeferredRelease {
   }
 
   /** Records the hold of an expected reader, or null if it has got none. */
-  public synchronized void readerAnswered(@Nullable HeldLock reader) {
+  public void readerAnswered(@Nullable HeldLock reader) {
+    if (countReader(reader)) {
+      var _ = hold.releaseAsync();
+    }
+  }
+
+  /** Returns whether the hold was left pending only for this reader, and must be released. */
+  private synchronized boolean countReader(@Nullable HeldLock reader) {
     expectedReaders--;
+    if (endIfUnneeded()) {
+      abandoned = true;
+      return true;
+    }
     if (reader == null) {
       offerAgain();
     } else if (transactions(client) != NONE) {
@@ -202,6 +219,7 @@ public final class DeferredRelease {
       readers.add(reader);
       reader.addStateListener(_ -> offerAgain());
     }
+    return false;
   }
 
   private boolean hasReaders() {

@@ -231,6 +231,19 @@ class LiveSettingsTest {
   }
 
   @Test
+  void shouldChangeALogLevelForWhichSpringHasNoName() throws Exception {
+    Logger finer = Logger.getLogger("shop.finer");
+    var context = start(Mailing.class);
+    try (context) {
+      finer.setLevel(Level.FINER);
+      writer.edit().put("logging.level.shop.finer", "warn").commit();
+      Applications.await("the change", () -> Level.WARNING.equals(finer.getLevel()));
+    } finally {
+      finer.setLevel(null);
+    }
+  }
+
+  @Test
   void shouldChangeTheLevelsOfLoggersAndGroupsWithoutSpringCloud() throws Exception {
     Logger billing = Logger.getLogger("shop.billing");
     Logger member = Logger.getLogger("shop.member");

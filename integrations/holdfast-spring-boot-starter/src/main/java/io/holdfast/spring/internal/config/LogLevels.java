@@ -111,18 +111,27 @@ final class LogLevels {
   }
 
   private Optional<LogLevel> read(LoggingSystem system, String logger, Map<String, String> before) {
-    // Only the empty name means the root in every logging system.
-    String name = logger.equals(ROOT_LOGGER_NAME) ? "" : logger;
-    Optional<LogLevel> level =
-        Optional.ofNullable(system.getLoggerConfiguration(name))
-            .map(each -> each.getLevelConfiguration(ConfigurationScope.DIRECT))
-            .filter(configured -> !configured.isCustom())
-            .map(configured -> configured.getLevel());
+    Optional<LogLevel> level = ownLevel(system, logger);
     if (level.isPresent() && before.containsKey(logger)) {
       overwritten.add(logger);
       return Optional.empty();
     }
     return level;
+  }
+
+  private static Optional<LogLevel> ownLevel(LoggingSystem system, String logger) {
+    // Only the empty name and the inherited level find the root in every logging system.
+    boolean root = logger.equals(ROOT_LOGGER_NAME);
+    var scope = root ? ConfigurationScope.INHERITED : ConfigurationScope.DIRECT;
+    try {
+      return Optional.ofNullable(system.getLoggerConfiguration(root ? "" : logger))
+          .map(each -> each.getLevelConfiguration(scope))
+          .filter(configured -> !configured.isCustom())
+          .map(configured -> configured.getLevel());
+    } catch (IllegalArgumentException | IllegalStateException unknownToSpring) {
+      // Such as FINER in java.util.logging.
+      return Optional.empty();
+    }
   }
 
   /** Returns whether anything but {@code logging.level.*} may have set levels at start-up. */

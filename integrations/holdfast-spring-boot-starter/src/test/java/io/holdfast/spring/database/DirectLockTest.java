@@ -401,12 +401,14 @@ class DirectLockTest {
     var lock = Bank.LOCKS.readWriteLock(name);
     var reader = new AtomicReference<CompletableFuture<Hold>>();
     for (int round = 0; round < 200; round++) {
-      in(
-          Managers.JDBC,
-          () -> {
-            lock.writeLock().acquireAsync(WAIT).join().close();
-            reader.set(lock.readLock().acquireAsync(WAIT));
-          });
+      try (Hold writer = lock.writeLock().acquireAsync(WAIT).join()) {
+        in(
+            Managers.JDBC,
+            () -> {
+              writer.close();
+              reader.set(lock.readLock().acquireAsync(WAIT));
+            });
+      }
       reader.get().join().close();
       lock.writeLock().acquire(WAIT).close();
     }

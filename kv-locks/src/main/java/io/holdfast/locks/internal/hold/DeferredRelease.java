@@ -240,9 +240,9 @@ public final class DeferredRelease {
     return pending;
   }
 
-  /** Returns whether the release is left to the last keeper. */
+  /** Returns whether the release is left to the last keeper or expected reader. */
   synchronized boolean tryDefer() {
-    ReleasedLocks.Key key = keepers.isEmpty() ? null : key();
+    ReleasedLocks.Key key = keepers.isEmpty() && !pending ? null : key();
     if (key == null || owner == null || hold.isOver()) {
       return false;
     }

@@ -401,14 +401,14 @@ class DirectLockTest {
     var lock = Bank.LOCKS.readWriteLock(name);
     var reader = new AtomicReference<CompletableFuture<Hold>>();
     for (int round = 0; round < 200; round++) {
-      try (Hold writer = lock.writeLock().acquireAsync(WAIT).join()) {
-        in(
-            Managers.JDBC,
-            () -> {
-              writer.close();
-              reader.set(lock.readLock().acquireAsync(WAIT));
-            });
-      }
+      Hold writer = lock.writeLock().acquireAsync(WAIT).join();
+      in(
+          Managers.JDBC,
+          () -> {
+            writer.close();
+            reader.set(lock.readLock().acquireAsync(WAIT));
+          });
+      writer.close(); // As a try-with-resources around the transaction does.
       reader.get().join().close();
       lock.writeLock().acquire(WAIT).close();
     }

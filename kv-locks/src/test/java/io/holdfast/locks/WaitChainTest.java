@@ -31,8 +31,11 @@ class WaitChainTest {
 
   private final ThreadScheduler scheduler = ThreadScheduler.create("wait-chain");
   private final KeyValueStore store = MemoryStore.open(scheduler);
-  private final Locks one = Locks.on(store, LocksOptions.on(scheduler).owner("one"));
-  private final Locks two = Locks.on(store, LocksOptions.on(scheduler).owner("two"));
+  // The tests end with locks held, for which closing waits.
+  private final LocksOptions options =
+      LocksOptions.on(scheduler).closeTimeout(Duration.ofMillis(200));
+  private final Locks one = Locks.on(store, options.owner("one"));
+  private final Locks two = Locks.on(store, options.owner("two"));
   private final ExecutorService first = Executors.newSingleThreadExecutor();
   private final ExecutorService second = Executors.newSingleThreadExecutor();
   private final ExecutorService others = Executors.newFixedThreadPool(2);

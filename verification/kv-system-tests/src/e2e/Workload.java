@@ -11,7 +11,7 @@ import java.util.Scanner;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
 
-/** An application for problems.test.js. It takes one command per line of standard input. */
+/** An application for problems.deep.js. It takes one command per line of standard input. */
 final class Workload {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

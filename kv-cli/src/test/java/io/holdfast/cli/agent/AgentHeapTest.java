@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent survives a heap that is briefly full, and exits if it stays full. */
-@Tag("extended")
+@Tag("soak")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class AgentHeapTest {
   private static final int MAX_BUCKETS = 200;

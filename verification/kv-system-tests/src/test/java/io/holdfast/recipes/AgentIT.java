@@ -12,7 +12,6 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
-import io.holdfast.simulation.support.TestDepth;
 import io.holdfast.support.ClusterProcesses;
 import io.holdfast.support.ServerProcess;
 import io.holdfast.testkit.Eventually;
@@ -45,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AgentIT {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:4280";
-  private static final int INCREMENTS = TestDepth.of(5, 20);
+  private static final int INCREMENTS = 20;
   private static final String TOKEN = "\\d{19}\\.\\d{19}";
 
   @TempDir Path directory;
@@ -180,6 +179,7 @@ class AgentIT {
   }
 
   @Test
+  @Tag("soak")
   void shouldLoseNoUpdateWhenCallersAreFrozenAndKilled() throws Exception {
     var addresses = OwnAddress.choose().free(2);
     buildWorkers(addresses.get(0), addresses.get(1));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client process whose heap is really full for a while. */
-@Tag("extended")
+@Tag("soak")
 @Tag("G29")
 @Tag("G31")
 @Timeout(300)

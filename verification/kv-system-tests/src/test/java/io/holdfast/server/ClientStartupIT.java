@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive.
  */
 @Timeout(180)
-@Tag("extended")
+@Tag("soak")
 class ClientStartupIT {
   private static final Path CLI = Path.of("../..", "kv-cli").toAbsolutePath();
 

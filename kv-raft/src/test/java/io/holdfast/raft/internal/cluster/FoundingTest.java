@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.internal.engine.Member;
 import io.holdfast.raft.internal.link.Belonging;
+import io.holdfast.simulation.support.TestDepth;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -148,8 +149,9 @@ class FoundingTest {
    */
   @Test
   void shouldNeverBootstrapTwiceIfOneInitialMemberKeepsItsData() {
+    int seeds = TestDepth.of(500, 5_000);
     int begun = 0;
-    for (int seed = 0; seed < 5_000; seed++) {
+    for (int seed = 0; seed < seeds; seed++) {
       var random = new Random(seed);
       List<Founder> all = founders();
       int keeps = random.nextInt(NODES);
@@ -179,7 +181,7 @@ class FoundingTest {
       assertTrue(together.size() <= 1, () -> "seed " + which + ": " + together);
       begun += together.size();
     }
-    assertTrue(begun > 1000, "only " + begun + " began");
+    assertTrue(begun > seeds / 5, "only " + begun + " began");
   }
 
   private static void hear(Founder one, Member from, String told, Set<Birth> together) {

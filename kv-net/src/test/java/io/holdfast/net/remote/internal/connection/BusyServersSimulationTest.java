@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.remote.RemoteOptions;
@@ -19,9 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A thousand clients with default options on three servers of finite capacity. Each renews a lease
@@ -160,13 +164,17 @@ class BusyServersSimulationTest {
   }
 
   /** A hung node still accepts the attempts to reopen its links. */
+  static Stream<Arguments> failures() {
+    return Stream.of(
+            arguments(Kind.CURRENT, State.HUNG, 4000, 2),
+            arguments(Kind.CURRENT, State.DOWN, 3600, 0),
+            arguments(Kind.RELEASE_0_12, State.DOWN, 4500, 3),
+            arguments(Kind.RELEASE_0_12, State.HUNG, 6000, 4))
+        .limit(TestDepth.of(1, 4));
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "CURRENT, DOWN, 3600, 0",
-    "CURRENT, HUNG, 4000, 2",
-    "RELEASE_0_12, DOWN, 4500, 3",
-    "RELEASE_0_12, HUNG, 6000, 4"
-  })
+  @MethodSource("failures")
   void shouldKeepAllLeasesWhenABusyLeaderFails(
       Kind kind, State fault, int stepsPerSecond, int connectionsEach) {
     for (long seed : Seeds.range(SEEDS).toArray()) {

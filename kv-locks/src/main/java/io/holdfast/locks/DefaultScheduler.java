@@ -1,22 +1,14 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.kv.internal.thread.GrowingPool;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The threads of a lock client that was given no scheduler. */
 final class DefaultScheduler {
-  private final ThreadPoolExecutor pool =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          1,
-          TimeUnit.MINUTES,
-          new SynchronousQueue<>(),
-          DaemonThreads.numbered("holdfast-locks-pool"));
+  private final GrowingPool pool = new GrowingPool(DaemonThreads.numbered("holdfast-locks-pool"));
   private final ThreadScheduler scheduler = ThreadScheduler.on("holdfast-locks", pool);
 
   Scheduler scheduler() {

@@ -2,11 +2,11 @@ package io.holdfast.kv.time;
 
 import io.holdfast.kv.internal.logging.HandOff;
 import io.holdfast.kv.internal.thread.DaemonThreads;
+import io.holdfast.kv.internal.thread.GrowingPool;
 import io.holdfast.kv.internal.thread.Offer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -41,8 +41,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
    * @return the scheduler
    */
   public static ThreadScheduler create(String name) {
-    ExecutorService pool =
-        Executors.newCachedThreadPool(DaemonThreads.numbered(name + "-callback"));
+    ExecutorService pool = new GrowingPool(DaemonThreads.numbered(name + "-callback"));
     return new ThreadScheduler(name, pool, pool::shutdown);
   }
 

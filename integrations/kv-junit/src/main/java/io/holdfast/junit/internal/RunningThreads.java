@@ -7,7 +7,8 @@ import java.util.Set;
 public record RunningThreads(Set<Thread> before) {
   /**
    * Name prefixes of threads that start lazily or exit on their own: those of the JVM, JUnit,
-   * Netty, this extension, the pool of a cluster node and closed lock clients.
+   * Netty, this extension, the pool of a cluster node, the starter of threads and closed lock
+   * clients.
    */
   private static final List<String> SHARED =
       List.of(
@@ -18,6 +19,7 @@ public record RunningThreads(Set<Thread> before) {
           "holdfast-locks-pool",
           "holdfast-net",
           "holdfast-raft-task",
+          "holdfast-thread-starter",
           TestScheduler.THREADS);
 
   /** The thread groups of process reapers and virtual thread carriers. */

@@ -102,7 +102,7 @@ public class GrowingPool extends ThreadPoolExecutor {
     return super.shutdownNow();
   }
 
-  /** Prefers the worker that was busy last, so that surplus workers stay idle and end. */
+  /** Hands a task to an idle worker, and a deferred task to a worker that becomes free. */
   @SuppressWarnings("serial") // never serialized
   private static final class WorkQueue extends SynchronousQueue<Runnable> {
     private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();

@@ -78,6 +78,33 @@ class GrowingPoolTest {
   }
 
   @Test
+  void shouldStartAThreadForEachBlockingTaskOfManyCallers() throws Exception {
+    var running = new CountDownLatch(200);
+    var shared = new GrowingPool(DaemonThreads.named("worker"));
+    Callable<Boolean> task =
+        () -> {
+          running.countDown();
+          return blocking.call();
+        };
+    try {
+      for (int caller = 0; caller < 10; caller++) {
+        DaemonThreads.create(
+                "caller",
+                () -> {
+                  for (int i = 0; i < 20; i++) {
+                    var _ = shared.submit(task);
+                  }
+                })
+            .start();
+      }
+
+      assertTrue(running.await(20, SECONDS));
+    } finally {
+      shared.shutdown();
+    }
+  }
+
+  @Test
   void shouldRunADeferredTaskOnceAThreadCanBeCreated() throws Exception {
     Future<String> task = pool.submit(() -> "done");
     shortages.set(2);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -102,6 +103,20 @@ class GrowingPoolTest {
     } finally {
       shared.shutdown();
     }
+  }
+
+  @Test
+  void shouldEndTheStarterAfterItHasLingered() throws Exception {
+    var lingering = new ThreadStarter(starterThreads::add, 10);
+    var other = new GrowingPool(DaemonThreads.named("other"), starts, lingering);
+    Future<String> task = other.submit(() -> "done");
+    Thread thread = DaemonThreads.create("starter", starterThreads.getFirst());
+
+    thread.start();
+
+    assertEquals("done", task.get());
+    assertTrue(thread.join(Duration.ofSeconds(20)));
+    other.shutdown();
   }
 
   @Test

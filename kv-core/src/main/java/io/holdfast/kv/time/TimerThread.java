@@ -144,7 +144,7 @@ final class TimerThread {
 
     private long dueNanos;
     private long number;
-    private boolean cancelled;
+    private volatile boolean cancelled;
 
     /** Whether the last offer failed. Confined to the timer thread. */
     private boolean retrying;
@@ -173,7 +173,7 @@ final class TimerThread {
 
     @Override
     public void run() {
-      if (due.compareAndSet(true, false)) {
+      if (due.compareAndSet(true, false) && !cancelled) {
         task.run();
       }
     }

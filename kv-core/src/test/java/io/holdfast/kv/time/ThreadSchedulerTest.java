@@ -139,6 +139,43 @@ class ThreadSchedulerTest {
     }
   }
 
+  @Test
+  void shouldNotRunATaskThatWasCancelledWhileItWaitedForAThread() throws InterruptedException {
+    var queued = new LinkedBlockingQueue<Runnable>();
+    var runs = new AtomicInteger();
+    try (var scheduler = ThreadScheduler.on("test", queued::add)) {
+      Scheduler.Cancellation timer = scheduler.schedule(Duration.ZERO, runs::incrementAndGet);
+      Runnable waiting = queued.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+
+      timer.cancel();
+      waiting.run();
+
+      assertEquals(0, runs.get());
+    }
+  }
+
+  /** Without memory for a lambda's class, the JVM throws {@link InternalError}. */
+  @Test
+  void shouldRunATaskOnceWhenTheExecutorQueuedItButFailedToLinkCode() throws InterruptedException {
+    var queued = new LinkedBlockingQueue<Runnable>();
+    var runs = new AtomicInteger();
+    Executor failingOnce =
+        task -> {
+          queued.add(task);
+          if (offers.incrementAndGet() == 1) {
+            throw new InternalError(new OutOfMemoryError("Metaspace"));
+          }
+        };
+    try (var scheduler = ThreadScheduler.on("test", failingOnce)) {
+      scheduler.execute(runs::incrementAndGet);
+
+      queued.poll(PATIENCE_SECONDS, TimeUnit.SECONDS).run();
+      queued.poll(PATIENCE_SECONDS, TimeUnit.SECONDS).run();
+
+      assertEquals(1, runs.get());
+    }
+  }
+
   /** A pool with a queue and no thread first queues the task, and then throws. */
   @Test
   void shouldRunATaskOnceWhenThePoolQueuedItButFailedToStartAThread() throws InterruptedException {

@@ -32,7 +32,8 @@ public final class Offer {
     var offered = new AtomicReference<@Nullable Runnable>(task);
     try {
       threads.execute(() -> begin(offered));
-    } catch (OutOfMemoryError shortage) {
+    } catch (VirtualMachineError | LinkageError shortage) {
+      // Code that is linked while memory is short fails with other errors than OutOfMemoryError.
       boolean withdrawn = offered.getAndSet(null) != null;
       note(shortage);
       if (withdrawn) {
@@ -49,7 +50,7 @@ public final class Offer {
     }
   }
 
-  private static void note(OutOfMemoryError shortage) {
+  private static void note(Error shortage) {
     long times = shortages.incrementAndGet();
     // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {

@@ -154,16 +154,22 @@ class ThreadSchedulerTest {
     }
   }
 
-  /** Without memory for a lambda's class, the JVM throws {@link InternalError}. */
+  /** Without memory for a lambda's class, the JVM throws one of these errors. */
   @Test
   void shouldRunATaskOnceWhenTheExecutorQueuedItButFailedToLinkCode() throws InterruptedException {
+    assertRunsOnceAfter(new InternalError("thrown on purpose"));
+    assertRunsOnceAfter(new BootstrapMethodError("thrown on purpose"));
+  }
+
+  private static void assertRunsOnceAfter(Error failure) throws InterruptedException {
+    var attempts = new AtomicInteger();
     var queued = new LinkedBlockingQueue<Runnable>();
     var runs = new AtomicInteger();
     Executor failingOnce =
         task -> {
           queued.add(task);
-          if (offers.incrementAndGet() == 1) {
-            throw new InternalError(new OutOfMemoryError("Metaspace"));
+          if (attempts.incrementAndGet() == 1) {
+            throw failure;
           }
         };
     try (var scheduler = ThreadScheduler.on("test", failingOnce)) {

@@ -106,7 +106,7 @@ class GrowingPoolTest {
   }
 
   @Test
-  void shouldEndTheStarterAfterItHasLingered() throws Exception {
+  void shouldEndTheStarterWhenItIsIdle() throws Exception {
     var lingering = new ThreadStarter(starterThreads::add, 10);
     var other = new GrowingPool(DaemonThreads.named("other"), starts, lingering);
     Future<String> task = other.submit(() -> "done");
